@@ -208,8 +208,10 @@ CreatedManifest create_manifest(const CreateOptions& options, const Walk& walk,
     if ((!hashed.drafted && std::ranges::none_of(walk.files, &WalkedFile::cached)) ||
         !std::ranges::all_of(walk.files, is_cached_or_unchanged))
         check_unchanged(options, walk);
+    const bool was_skipped = cache != nullptr && cache->is_all_new &&
+                             std::ranges::none_of(hashed.index.chunks, &chunks::Chunk::has_id);
     return finish(options, std::move(plan), hashed.pieces,
-                  options.chunk_index ? chunks::write_chunk_index(hashed.index) : "");
+                  options.chunk_index && !was_skipped ? chunks::write_chunk_index(hashed.index) : "");
 }
 
 CreatedManifest create_manifest_from_hashes(const CreateOptions& options, std::uint64_t size,

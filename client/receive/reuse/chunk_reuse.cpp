@@ -72,7 +72,8 @@ OlderChunks older_version(const fs::path& from, const KnownContent& known, const
                           const chunks::ChunkSizes& sizes, const manifest::CreateProgressFunction& progress) {
     if (const std::string& manifest_bytes = known.older_manifest; !manifest_bytes.empty()) {
         const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, "the older version");
-        if (auto index = index_of(manifest_bytes, manifest); index && index->sizes == sizes)
+        if (auto index = index_of(manifest_bytes, manifest);
+            index && index->sizes == sizes && std::ranges::all_of(index->chunks, &Chunk::has_id))
             return {ChunkLayout(manifest, manifest, from).content(), std::move(index->chunks)};
     }
     OlderChunks older{older_content(from, known.older_files), {}};

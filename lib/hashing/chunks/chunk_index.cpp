@@ -100,7 +100,7 @@ std::optional<std::uint64_t> new_bytes(const ChunkIndex& newer, const ChunkIndex
     if (known.contains({})) return std::nullopt;
     std::uint64_t bytes = 0;
     for (const Chunk& chunk : newer.chunks)
-        if (chunk.id == ChunkId{} || known.insert(chunk.id).second) bytes += chunk.size;
+        if (!chunk.has_id() || known.insert(chunk.id).second) bytes += chunk.size;
     return bytes;
 }
 

@@ -23,6 +23,8 @@ struct Chunk {
     std::uint64_t size = 0;
     ChunkId id{};
 
+    /// A partial index has chunks that only fill the space of content that was not cut.
+    [[nodiscard]] bool has_id() const { return id != ChunkId{}; }
     [[nodiscard]] std::uint64_t end() const { return offset + size; }
     bool operator==(const Chunk&) const = default;
 };

@@ -36,10 +36,10 @@ class BusyFleet(TreeCase):
         self.publish_files(**files)
         self.host.wait("healthy", self.number)
         self.assertTrue(all((self.host.to / "current" / name).read_bytes() == data for name, data in files.items()))
-        release = max(json.loads(self.call("GET", "?status")[1])["releases"], key=lambda one: one["release"])
+        release = max(json.loads(self.call("GET", "?status")[1])["releases"], key=lambda one: one["number"])
         status, package = self.call("GET", f"?release={release['digest']}")
         self.assertEqual(status, 200)
-        return self.newest("downloadedEver")["downloadedEver"], package.count(bytes(32)) < 100
+        return self.newest("downloadedEver")["downloadedEver"], b"chunk index" in package
 
     def test_new_weights_get_no_chunk_ids_and_moved_data_is_still_reused(self):
         self.start()
@@ -49,6 +49,15 @@ class BusyFleet(TreeCase):
         downloaded, has_ids = self.deliver(renamed=b"shifted" + second + b"appended")
         self.assertTrue(has_ids)
         self.assertLess(downloaded, 4 * MIB)
+
+    def test_a_small_change_beside_weights_without_ids_transfers_little(self):
+        self.start()
+        self.deliver(config=b"1", weights=os.urandom(33 * MIB))
+        for number in (2, 3):
+            (self.folder / "v1/model/config").write_text(str(number) * number)
+            self.publish_tree(self.folder / "v1/model")
+            self.host.wait("healthy", number)
+            self.assertLess(self.newest("downloadedEver")["downloadedEver"], MIB)
 
     def test_a_limit_covers_later_releases_and_a_correction_does_not_wait(self):
         self.start()
