@@ -82,7 +82,7 @@ void share_one(const ShareCommand& options, manifest::CreateOptions create, Job&
         UserCache cache(create.content, ".share");
         Prepared prepared = prepare_share({create, job.warn(), job.on_hashed(), {options.common.private_key}},
                                           cache.record());
-        cache.save();
+        cache.save(manifest::kDefaultPieceSize);
         for (const std::string& warning : prepared.warnings) job.warn()(warning);
         job.facts = prepared.seed.facts;
         save_torrent(torrent, prepared.seed.manifest, options.force);

@@ -86,8 +86,10 @@ HostSetup::HostSetup(HostRequest request, std::function<void(const std::string&)
                     "the package's daemon runs on the host, and only root can set it up", "add --sudo");
     if (!fs::exists(record_path_)) return;
     const json record = parse_json(read_file(record_path_, kMaxSetupFile));
-    if (record.at("format") != 1) throw Error(ExitCode::kRefused, record_path_.string(), "was written by a newer shoal", "use that version");
-record_ = {record.at("program"), record.at("directory")};
+    if (record.at("format") != 1)
+        throw Error(ExitCode::kRefused, record_path_.string(), "was written by a newer shoal",
+                    "use that version");
+    record_ = {record.at("program"), record.at("directory")};
 }
 
 fs::path HostSetup::state_directory() const {

@@ -37,7 +37,7 @@ class SourceRecord {
     /// stored
     void save(const std::filesystem::path& source,
               std::uint64_t max_unsaved = manifest::kDefaultPieceSize) const;
-    [[nodiscard]] bool is_empty() const { return bytes_ == 0; }
+    [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
     /// Where HashCheckpoints stores HashCache::unfinished; empty if the record has no file.
     [[nodiscard]] std::filesystem::path checkpoint_file() const { return checkpoint_of(file_); }
     [[nodiscard]] static std::filesystem::path checkpoint_of(const std::filesystem::path& record);

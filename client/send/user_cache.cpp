@@ -46,11 +46,11 @@ fs::path user_cache_directory(const char* name) {
 UserCache::UserCache(const fs::path& source, const char* suffix)
     : source_(source), file_(hashes_file(source, suffix)), record_(file_) {}
 
-void UserCache::save() const {
-    if (file_.empty() || record_.is_empty()) return;
+void UserCache::save(std::uint64_t max_unsaved) const {
+    if (file_.empty() || record_.bytes() <= max_unsaved) return;
     try {
         make_private_directory(file_.parent_path());
-        record_.save(source_, 0);  // only the record tells damage to a source from an edit
+        record_.save(source_, max_unsaved);
         const auto oldest = fs::last_write_time(file_) - std::chrono::days(30);
         for (const fs::directory_entry& entry : fs::directory_iterator(file_.parent_path()))
             if (entry.last_write_time() < oldest) fs::remove(entry);

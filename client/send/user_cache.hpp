@@ -20,7 +20,8 @@ class UserCache {
 
     SourceRecord& record() { return record_; }
     /// Also deletes the records that were not used for 30 days.
-    void save() const;
+    /// @param max_unsaved  see SourceRecord::save
+    void save(std::uint64_t max_unsaved) const;
 
   private:
     std::filesystem::path source_;

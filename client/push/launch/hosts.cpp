@@ -90,7 +90,7 @@ std::vector<Host> inventory_hosts(std::string_view text, const std::string& grou
     return hosts;
 }
 
-/// A file such as "gpu[1-3] hall-1", "gpu4 hall-2" may also list six hosts, and is read in that way.
+/// A file such as "gpu[1-3] hall-1", "gpu[4-5] hall-2" may also list seven hosts, and is read in that way.
 void warn_of_unshared_zones(std::string_view text, const WarnAboutHosts& warn) {
     const std::vector<ListedHost> hosts = parse_hosts(text, SecondColumn::kSite);
     std::set<std::string> words;

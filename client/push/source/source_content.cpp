@@ -59,7 +59,8 @@ Prepared SourceContent::hash(bool with_index, std::vector<std::string>& warnings
     // Before they are stored: a repeated push would take the new hashes for the right ones.
     if (!options_.dry_run)
         earlier.require_same(cache_->record().hashes(), prepared.walk, prepared.manifest.piece_size);
-    if (!options_.dry_run && options_.stores_hashes) cache_->save();
+    // Only the record tells damage to a source from an edit, so a small one needs it too.
+    if (!options_.dry_run && options_.stores_hashes) cache_->save(0);
     return prepared;
 }
 

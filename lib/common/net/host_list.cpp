@@ -107,20 +107,12 @@ bool share_a_site(const std::vector<HostLine>& lines) {
     });
 }
 
-/// Each line has a range or a list, and then one word: "gpu[1-2] rack-a".
-bool each_names_a_site(const std::vector<HostLine>& lines) {
-    return lines.size() > 1 && std::ranges::all_of(lines, [](const HostLine& line) {
-               return line.list.find_first_of("[,") != std::string::npos && !line.site.empty() &&
-                      line.site.find_first_of(" \t,[") == std::string::npos;
-           });
-}
-
 std::vector<HostLine> host_lines(std::string_view text, SecondColumn second) {
     std::vector<HostLine> lines;
     for_each_entry(text, [&](const TextLine& line) {
         lines.push_back(split_host_line(line.text.substr(0, line.text.find('#'))));
     });
-    if (second == SecondColumn::kSiteIfShared && !share_a_site(lines) && !each_names_a_site(lines))
+    if (second == SecondColumn::kSiteIfShared && !share_a_site(lines))
         for (HostLine& line : lines)
             if (!line.site.empty()) line = {line.list + "," + line.site, {}};
     constexpr std::string_view kZone = "zone=";

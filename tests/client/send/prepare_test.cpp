@@ -59,7 +59,7 @@ class Prepare : public testing::Test {
         };
         const Prepared prepared =
             prepare_release(list_checked(options), options, cache.record(), no_snapshot);
-        cache.save();
+        cache.save(0);
         manifest::HashCache empty;
         EXPECT_TRUE(prepared.seed.manifest ==
                     manifest::create_manifest(create, prepared.walk, {}, &empty).bytes);
@@ -119,7 +119,7 @@ TEST_F(Prepare, ShareCachesTheManifestThatHasNoPadding) {
         };
         const Prepared prepared =
             prepare_share({create, [](const std::string&) {}, progress}, cache.record());
-        cache.save();
+        cache.save(0);
         EXPECT_TRUE(prepared.seed.manifest == manifest::create_manifest(create, {}).bytes);
         return bytes;
     };

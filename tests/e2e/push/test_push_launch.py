@@ -40,7 +40,8 @@ class Messages(LauncherCase):
 
     def test_a_second_column_that_may_have_been_meant_as_zones_is_named(self):
         self.environment["HOME"] = str(self.folder)
-        for text, warns in (("n[1-2] x\nn[3-4] y\n", True), ("a b\nc d\n", False), ("n[1-2] x\nn[3-4] x\nc y\n", False)):
+        for text, warns in (("n[1-2] x\nn[3-4] y\n", True), ("n[1-2] zone=x\nn[3-4] zone=y\n", False), ("a b\nc d\n", False),
+                            ("n[1-2] x\nn[3-4] x\nc y\n", False)):
             (self.folder / "list").write_text(text)
             self.assertEqual("'x' in the host file's second column is taken for a host" in self.push("@~/list", "--dry-run", "--quiet").stderr, warns)
 
