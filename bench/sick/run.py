@@ -57,7 +57,7 @@ CASES = {
 
 
 def parse(arguments: list[str]) -> argparse.Namespace:
-    parser = options.parser(__file__, __doc__, rounds=3)
+    parser = options.parser(__file__, __doc__, rounds=3, dir=sick.MEMORY_DISK)
     parser.add_argument("--cases", type=options.names("case", list(CASES)), default=list(CASES), metavar="NAMES", help=f"({','.join(CASES)})")
     parser.add_argument("--route", action="append", choices=list(ROUTES), help="instead of the routes of each case; repeatable")
     asked: argparse.Namespace = options.parse(parser, arguments)
@@ -88,8 +88,8 @@ def deliver(route: Any, case: Case) -> dict[str, float]:
     return {"seconds": end - start, "busy": processors.busy()[0]}
 
 
-def measure(case: Case, name: str) -> dict[str, float]:
-    with guard.Guard(sick.MEMORY_DISK, "sick", 5 * TIMEOUT) as guarded, Zones(guarded.folder, case.zones, RATE, prefix=guard.PREFIX, silent=True) as cluster:
+def measure(case: Case, name: str, directory: str) -> dict[str, float]:
+    with guard.Guard(directory, "sick", 5 * TIMEOUT) as guarded, Zones(guarded.folder, case.zones, RATE, prefix=guard.PREFIX, silent=True) as cluster:
         cluster.network.use_congestion_control(Conditions().congestion)
         with ROUTES[name](cluster, SIZE) as route:
             try:
@@ -102,8 +102,8 @@ def measure(case: Case, name: str) -> dict[str, float]:
                     host.kill("shoal")  # a daemon would wait for the pull of a sick host
 
 
-def compare(case: Case, name: str) -> dict[str, float]:
-    healthy, faulty = measure(Case(case.zones, case.routes, case.warm), name), measure(case, name)
+def compare(case: Case, name: str, directory: str) -> dict[str, float]:
+    healthy, faulty = measure(Case(case.zones, case.routes, case.warm), name, directory), measure(case, name, directory)
     return {"healthy": healthy["seconds"], "sick": faulty["seconds"], "ratio": faulty["seconds"] / healthy["seconds"],
             "busy": max(healthy["busy"], faulty["busy"])}
 
@@ -114,7 +114,7 @@ def main(arguments: list[str]) -> None:
     shown = table.Growing("case          ", "route  ", "healthy", "sick   ", "ratio", "busy")
     for title in asked.cases:
         for name in asked.route or CASES[title].routes:
-            rounds = record["cases"][f"{title}, {name}"] = [compare(CASES[title], name) for _ in range(asked.rounds)]
+            rounds = record["cases"][f"{title}, {name}"] = [compare(CASES[title], name, asked.dir) for _ in range(asked.rounds)]
             row = results.medians(rounds)
             shown.add(title, name, f"{row['healthy']:.1f} s", f"{row['sick']:.1f} s", f"{row['ratio']:.2f}", f"{row['busy']:.0%}")
             results.write(asked.json, record)
