@@ -114,12 +114,11 @@ class WrongBytes(MirrorSite):
         record.write_text(json.dumps({**json.loads(record.read_text()), "stamp": f"{SIZE} {now.st_ino} {now.st_mtime_ns} {now.st_ctime_ns}"}))
         damaged.start()
         self.wait_for_seed()
-        for host in (self.host("b"), damaged):
-            # The first response is cut, unless the damage is found before anything is sent.
-            first = host.open().read(SIZE)
-            self.assertTrue(len(first) < SIZE or first == WEIGHTS)
-            self.assertEqual(host.metric("digest_failures_total"), 1)
-            self.assert_body(host.open())
+        other = self.host("b")
+        self.assert_body(other.open())
+        self.assertEqual(other.metric("digest_failures_total"), 0)
+        wait_until(lambda: path.read_bytes() == WEIGHTS, "the copy is repaired")
+        self.assert_body(damaged.open())
 
 
 class Cache(MirrorSite):

@@ -44,7 +44,7 @@ class FleetFile(ProgramTest):
         return self.enterContext(MockServer(Handler)).url, seen
 
     def test_init_writes_private_files_and_overwrites_nothing(self):
-        self.assertIn("shoal follow CHANNEL", self.init("--tracker", "http://127.0.0.1:1", umask=0o077))
+        self.assertIn("shoal fleet join", self.init("--tracker", "http://127.0.0.1:1", umask=0o077))
         modes = {name: stat.S_IMODE((self.folder / "f" / name).stat().st_mode)
                  for name in ("fleet.toml", "operator", "operator/admin.token", "operator/root.key")}
         self.assertEqual(modes, {"fleet.toml": 0o640, "operator": 0o700, "operator/admin.token": 0o600, "operator/root.key": 0o600})
@@ -52,8 +52,9 @@ class FleetFile(ProgramTest):
         self.assertIn(TRACKER.encode(), before["f/fleet.toml"])
         self.assertNotIn(before["f/operator/admin.token"].strip(), before["f/fleet.toml"])
         self.assertIn("never overwritten", self.init("--tracker", TRACKER, code=FILE_SYSTEM))
+        self.assertIn("never overwritten", self.init(code=FILE_SYSTEM))
         invalid_urls = ("udp://t:1", "t:1", "http://u:p@t", "http://t:0", "http://t/announce/key")
-        for words, says in ((["--retire-secrets"], "only one secret"), (["--revoke", "x"], "no client is named"), ([], "--tracker: it is required"),
+        for words, says in ((["--retire-secrets"], "only one secret"), (["--revoke", "x"], "no client is named"),
                             (["--admit", "x"], "is not NAME=ADDRESS"), (["--admit", "../x=10.0.0.1"], "is not NAME=ADDRESS"),
                             (["--admit", "x=0.0.0.0/0"], "admit everyone"), (["--add-secret", "--retire-secrets"], "excludes"),
                             *((["-t", url], "is not a tracker's HTTP URL") for url in invalid_urls)):

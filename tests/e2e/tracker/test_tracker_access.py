@@ -130,9 +130,15 @@ class Lists(ProgramTest):
         first = tracker.connect()
         first.request("GET", "/healthz")
         first.getresponse().read()
-        with self.assertRaises((ConnectionError, IndexError)):
-            tracker.get("/healthz")
-        first.close()
+        self.assertTrue(_healthy(tracker))
+        tracker.wait_for("the maximum of HTTP connections is reached")
+        self.assertEqual(tracker.request("/api/v1/events").status, 503)
+        spares = [tracker.connect() for _ in range(300)]
+        for spare in spares:
+            spare.connect()
+        wait_until(lambda: not _healthy(tracker), "the spare connections are limited too")
+        for connection in (first, *spares):
+            connection.close()
         wait_until(lambda: _healthy(tracker), "the place is free again")
 
     def test_check_config(self):
