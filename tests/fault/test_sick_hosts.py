@@ -126,6 +126,13 @@ class DamagedCopy(SickCase):
         self.damage_a_supplier(sick.ByChannel, "--verify-every", "2s")
         self.await_repair(self.path)
 
+    def test_a_mirror_sends_no_damage_that_follows_a_verification(self):
+        damaged, _ = self.damage_a_supplier(sick.ByMirror)
+        for _ in range(2):
+            self.route.copy(damaged).unlink()
+            self.route.warm(damaged)
+        self.await_repair(self.path)
+
     def test_after_a_restart_a_mirror_repairs_a_blob_while_its_client_waits(self):
         damaged, _ = self.damage_a_supplier(sick.ByMirror)
         self.route.daemons[damaged].restart()

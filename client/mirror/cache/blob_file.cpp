@@ -40,15 +40,20 @@ std::uint32_t BlobFile::first_missing() const {
     return first_missing_;
 }
 
+bool BlobFile::is_intact(std::uint32_t piece, client::PieceChecksums& checksums, std::string& buffer) const {
+    buffer.resize(id_.offset_of(piece + 1) - id_.offset_of(piece));
+    if (::pread(file_.get(), buffer.data(), buffer.size(), static_cast<off_t>(id_.offset_of(piece))) !=
+        std::ssize(buffer))
+        return false;
+    const auto sha1 = from_hex<20>(hashing::hex_digest(hashing::Algorithm::kSha1, buffer)).value();
+    return checksums.accept(piece, std::string(sha1.begin(), sha1.end()));
+}
+
 void BlobFile::check_pieces(client::PieceChecksums& checksums) {
     std::string bytes;
     for (std::uint32_t piece = 0; piece < id_.pieces(); ++piece) {
         if (progress().state != State::kHashing) return;
-        bytes.resize(id_.offset_of(piece + 1) - id_.offset_of(piece));
-        const bool complete = ::pread(file_.get(), bytes.data(), bytes.size(),
-                                      static_cast<off_t>(id_.offset_of(piece))) == std::ssize(bytes);
-        const auto sha1 = from_hex<20>(hashing::hex_digest(hashing::Algorithm::kSha1, bytes)).value();
-        if (complete && checksums.accept(piece, std::string(sha1.begin(), sha1.end()))) set_stored(piece);
+        if (is_intact(piece, checksums, bytes)) set_stored(piece);
     }
     damaged_ = first_missing() < id_.pieces();
 }

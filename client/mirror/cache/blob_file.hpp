@@ -39,6 +39,8 @@ class BlobFile {
 
     /// For a file that was complete: counts each piece as stored unless it differs from its checksum.
     void check_pieces(client::PieceChecksums& checksums);
+    /// Reads one piece into `buffer`, and returns whether it has its checksum.
+    bool is_intact(std::uint32_t piece, client::PieceChecksums& checksums, std::string& buffer) const;
     /// Whether check_pieces() has ended, and has found such a piece.
     [[nodiscard]] bool is_damaged() const { return damaged_; }
 

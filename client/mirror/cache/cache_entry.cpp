@@ -47,15 +47,22 @@ void CacheEntry::seed() {
 }
 
 BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
-    // The stamp shows writes, but not what a disk damages.
+    // Meanwhile a reader checks only the pieces that it sends.
     constexpr std::chrono::minutes kVerifiedFor{10};
     directory_.mark_used();
     if (supply_) supply_->set_remote(remote);
     if (!file_ && verified_at_ && now - *verified_at_ < kVerifiedFor &&
-        context_.sent.of(directory_.id).empty())
-        return {std::make_shared<BlobFile>(directory_.id, directory_.open(), BlobFile::Start::kVerified,
-                                           context_.sent),
-                pin_, true};
+        context_.sent.of(directory_.id).empty() && !reader_found_damage_->exchange(false)) {
+        const auto file = std::make_shared<BlobFile>(directory_.id, directory_.open(),
+                                                     BlobFile::Start::kVerified, context_.sent);
+        return {file, pin_, true,
+                [file, checksums = checksums_, found = reader_found_damage_,
+                 buffer = std::string()](std::uint32_t piece) mutable {
+                    const bool is_intact = file->is_intact(piece, *checksums, buffer);
+                    if (!is_intact) *found = true;
+                    return is_intact;
+                }};
+    }
     remote_ = remote;
     if (!file_) start_verifying();
     if (!is_complete() && !supply_) start_download(now);

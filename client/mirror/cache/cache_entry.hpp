@@ -1,5 +1,7 @@
 #pragma once
 
+#include <atomic>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +16,8 @@ struct BlobHandle {
     std::shared_ptr<BlobFile> file;  ///< null if the blob is not cached
     std::shared_ptr<void> pin;       ///< prevents the eviction of the blob
     bool hit = false;                ///< the blob was complete before the request
+    /// If it is set, the blob is not being verified, and each piece must pass this before it is sent.
+    std::function<bool(std::uint32_t piece)> check_piece{};
 };
 
 /// One blob in the cache and in the session. For the main thread; the functions throw Error.
@@ -65,6 +69,7 @@ class CacheEntry {
     const std::shared_ptr<client::PieceChecksums> checksums_ = std::make_shared<client::PieceChecksums>(
         directory_.id.pieces(), is_complete() ? directory_.read_checksums() : "");
     std::optional<TimePoint> verified_at_;
+    std::shared_ptr<std::atomic<bool>> reader_found_damage_ = std::make_shared<std::atomic<bool>>(false);
     const std::shared_ptr<void> pin_ = std::make_shared<char>();
     /// The verifying thread writes this before it publishes its result.
     const std::shared_ptr<std::string> verified_stamp_ = std::make_shared<std::string>();

@@ -132,6 +132,11 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
         due = Clock::now() + kKeepAlive;
     }
     if (progress.state == State::kMismatch) return progress.state;
+    for (std::uint32_t piece = 0; handle.check_piece && id_.offset_of(piece) < range_.end; ++piece) {
+        if (id_.offset_of(piece + 1) <= position_) continue;
+        if (!handle.check_piece(piece)) return State::kAbandoned;
+        send_cached(handle, std::min(id_.offset_of(piece + 1), last));
+    }
     send_cached(handle, std::min(progress.hashed, last));
     if (progress.hashed > last) {
         last_byte_.resize(1);
