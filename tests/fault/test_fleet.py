@@ -77,5 +77,8 @@ class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):
         self.play_in_turn("make-read-only node2; canary v2 label=node1,100% ci tolerant; wait", "expect v2")
 
+    def test_a_clone_is_forgotten_by_its_id(self):
+        self.play_in_turn("add-host node3 node1 same-name", "publish v2 ci", "remove-host node3 forget", "expect v2")
+
     def test_clones_with_one_name_count_separately(self):
         self.play_in_turn("add-host node3 node1 same-name; add-host node4 node2 same-name", "publish v2-node3-check ci", "expect v1")

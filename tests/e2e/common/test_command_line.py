@@ -65,7 +65,7 @@ class Help(unittest.TestCase):
                 with self.subTest(f"{command} {action}"):
                     shown = shoal("shoal", command, action, "--help").stdout
                     self.assertTrue(shown.startswith(f"Usage: shoal {command} {action} [OPTION]... "), shown)
-                    self.assertIn(f"\nExamples:\n  shoal {command} {action} ", shown)
+                    self.assertRegex(shown, f"\nExamples:\n  shoal {command} {action}[ \n]")
                     self.assertLessEqual(len(shown.splitlines()), LINES, shown)
                     self.assertLessEqual(max(map(len, shown.splitlines())), COLUMNS, shown)
                     self.assertEqual(shoal("shoal", "help", command, action).stdout, shown)

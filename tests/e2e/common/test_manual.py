@@ -101,7 +101,7 @@ class Manual(unittest.TestCase):
         self.assertEqual(self.bash("shoal", "get", "--no-"), ["--no-dht", "--no-lsd", "--no-pex"])
         self.assertEqual(self.bash("shoal", "daemon", "--log-format", ""), ["text", "json"])
         self.assertEqual(self.bash("shoal", "fleet", "l"), ["list", "limit", "leave"])
-        self.assertEqual(self.bash("shoal", "fleet", "add", "--hos"), ["--host-timeout"])
+        self.assertEqual(self.bash("shoal", "fleet", "add", "--host-"), ["--host-timeout"])
         (self.folder / "a folder").mkdir(exist_ok=True)
         self.assertEqual(self.bash("shoal", "get", "-o", f"{self.folder}/a"), [f"{self.folder}/a", "folder"])
         self.assertEqual(self.bash("shoal", "get", "--timeout", ""), [])

@@ -56,7 +56,9 @@ class Administration:
             run([self._testbed.programs / "shoal", "unfollow", NAME], machine.host, check=True)
         machine.stop_server()
         if how == "forget":
-            self._channel.administer("channel", "forget", NAME, name, "--token-file", self._testbed.token_file)
+            # A clone may have another host's name, but has its own as a label.
+            row = max((row for row in self._channel.ask_tracker("hosts")["hosts"] if name in row["labels"]), key=lambda row: row["seen_at"])
+            self._channel.administer("channel", "forget", NAME, row["host"], "--token-file", self._testbed.token_file)
         self._testbed.hosts.remove(machine)
         self._channel.counted.remove(machine)
 
