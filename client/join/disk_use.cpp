@@ -27,7 +27,8 @@ using nlohmann::json;
 
 /// Adds the allocated bytes of each item that has no size yet. Those that are needed come first.
 void measure(std::vector<StoredItem>& items) {
-    std::ranges::stable_partition(items, [](const StoredItem& item) { return !item.kept.empty(); });
+    std::stable_partition(items.begin(), items.end(),
+                          [](const StoredItem& item) { return !item.kept.empty(); });
     std::set<std::pair<dev_t, ino_t>> seen;
     for (StoredItem& item : items) {
         if (item.bytes > 0) continue;
@@ -136,7 +137,7 @@ std::vector<StoredItem> items_of_daemon(const remote::RpcAddress& daemon) {
                                   .call("channel-clean", {{"name", release.at("channel")}, {"delete", "old"}})
                                   .at("releases");
             return std::ranges::none_of(left, [&](const json& one) {
-                return one.at("path") == release.at("path") && one.at("kept") != "";
+                return one.at("path") == release.at("path") && !one.at("kept").get<std::string>().empty();
             });
         };
         items.push_back({"release", release.at("path").get<std::string>(), 0, release.at("kept"), remove});
