@@ -332,7 +332,7 @@ class Trust(StripesTest):
         # The download then ends before that stripe connects again.
         for attempt in range(3):
             self.download("--encryption", "required", target=self.folder / f"target{attempt}")
-            if all(self.ports.sent()):
+            if min(self.ports.sent()) >= 16 << 10:  # a failed handshake sends some bytes too
                 break
         self.assert_striped()
         self.assertFalse(self.answers_plain_handshake())
