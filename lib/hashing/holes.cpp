@@ -43,15 +43,12 @@ bool HoleFinder::is_hole(std::uint64_t offset, std::uint64_t bytes) {
 }
 
 bool HoleFinder::is_in_hole(std::uint64_t offset, std::uint64_t bytes) {
-    if (offset < known_.hole || offset >= known_.end) {
-        const off_t data = ::lseek(sparse_.get(), static_cast<off_t>(offset), SEEK_DATA);
-        if (data < 0 && errno != ENXIO) return false;
-        const off_t end =
-            data < 0 ? ::lseek(sparse_.get(), 0, SEEK_END) : ::lseek(sparse_.get(), data, SEEK_HOLE);
-        if (end < 0) return false;
-        known_ = {offset, static_cast<std::uint64_t>(data < 0 ? end : data), static_cast<std::uint64_t>(end)};
-    }
-    return offset + bytes <= known_.data;
+    if (offset >= data_begin_ && offset < data_end_) return false;
+    if (hashing::is_hole(sparse_.get(), offset, bytes)) return true;
+    data_begin_ = offset;
+    data_end_ = static_cast<std::uint64_t>(
+        std::max<off_t>(0, ::lseek(sparse_.get(), static_cast<off_t>(offset), SEEK_HOLE)));
+    return false;
 }
 
 bool HoleFinder::is_missing(std::uint64_t offset, std::uint64_t bytes) {
@@ -66,7 +63,7 @@ void HoleFinder::open(std::size_t file) {
     file_ = file;
     sparse_.close();
     missing_ = false;
-    known_ = {};
+    data_end_ = 0;
     const ContentFile& wanted = content_.files()[file];
     if (wanted.size < kMinSparseFile) return;
     struct stat status {};

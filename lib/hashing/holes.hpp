@@ -37,12 +37,9 @@ class HoleFinder {
     std::optional<std::size_t> file_;
     FileDescriptor sparse_;  ///< open only if `file_` may have holes
     bool missing_ = false;
-    /// The result of the last search: a hole, which may be empty, and the data that follows it.
-    struct Extents {
-        std::uint64_t hole = 0;
-        std::uint64_t data = 0;
-        std::uint64_t end = 0;
-    } known_;
+    /// The last extent with data. Holes are not remembered, because a download may fill them.
+    std::uint64_t data_begin_ = 0;
+    std::uint64_t data_end_ = 0;
 };
 
 }  // namespace shoal::hashing
