@@ -23,7 +23,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
   set_source_files_properties(avx2_kernel.cpp PROPERTIES COMPILE_OPTIONS "-mavx2")
   # g++ 12 warns about its own avx512fintrin.h (GCC bug 105593).
   set_source_files_properties(avx512_kernel.cpp PROPERTIES COMPILE_OPTIONS
-    "-mavx512f;-mavx512bw;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
+    "-mavx512f;-mavx512bw;-mavx512vl;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
 endif()
 
 add_subdirectory(chunks)

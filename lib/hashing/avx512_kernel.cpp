@@ -1,9 +1,10 @@
-// Compiled with -mavx512f -mavx512bw; called only where the processor has both.
+// Compiled with -mavx512f -mavx512bw -mavx512vl; called only where the processor has them.
 #include <immintrin.h>
 
 #include "hashing/vector_sha.hpp"
 #include "hashing/vector_sha512.hpp"
 #include "hashing/x86_kernels.hpp"
+#include "hashing/words8.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -67,6 +68,10 @@ struct LongWords8 {
 
 void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
     sha1_compress<Words16>(states, data, blocks);
+}
+
+void compress_sha1_avx512vl(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
+sha1_compress<Words8<true>>(states, data, blocks);
 }
 
 void compress_sha256_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {

@@ -39,17 +39,18 @@ KernelChoice measure_all(Algorithm algorithm) {
     return KernelChoice(std::move(kernels));
 }
 
+double rate_for(const KernelChoice::Measured& measured, std::size_t messages) {
+const std::size_t used = std::min<std::size_t>(messages, measured.kernel.lanes);
+return measured.bytes_per_second * static_cast<double>(used) / measured.kernel.lanes;
+}
+
 }  // namespace
 
-const LaneKernel& KernelChoice::best(std::size_t messages) const {
-    const auto rate = [&](const Measured& measured) {
-        const std::size_t used = std::min<std::size_t>(messages, measured.kernel.lanes);
-        return measured.bytes_per_second * static_cast<double>(used) / measured.kernel.lanes;
-    };
-    return std::max_element(kernels_.begin(), kernels_.end(),
-                            [&](const Measured& a, const Measured& b) { return rate(a) < rate(b); })
-        ->kernel;
+const KernelChoice::Measured& KernelChoice::fastest(std::size_t messages) const {
+return *std::ranges::max_element(kernels_, {}, [&](const Measured& one) { return rate_for(one, messages); });
 }
+
+double KernelChoice::rate(std::size_t messages) const { return rate_for(fastest(messages), messages); }
 
 const KernelChoice& KernelChoice::measured(Algorithm algorithm) {
     if (algorithm == Algorithm::kSha1) {

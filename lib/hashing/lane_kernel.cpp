@@ -51,6 +51,10 @@ bool has_sha_instructions() {
     return __get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) != 0 && (ebx & kShaBit) != 0 &&
            __builtin_cpu_supports("sse4.1");
 }
+
+bool has_avx512() {
+return __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vl");
+}
 #endif
 
 std::vector<LaneKernel> detect(Algorithm algorithm) {
@@ -66,7 +70,9 @@ std::vector<LaneKernel> detect(Algorithm algorithm) {
     if (__builtin_cpu_supports("avx2")) {
         kernels.push_back({"avx2", algorithm, kAvx2Lanes, sha1 ? compress_sha1_avx2 : compress_sha256_avx2});
     }
-    if (__builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw")) {
+    if (has_avx512()) {
+// More execution units take the shorter vectors, so a few pieces are done sooner.
+if (sha1) kernels.push_back({"avx512", algorithm, kAvx2Lanes, compress_sha1_avx512vl});
         kernels.push_back(
             {"avx512", algorithm, kAvx512Lanes, sha1 ? compress_sha1_avx512 : compress_sha256_avx512});
     }
@@ -95,7 +101,7 @@ const LaneKernel& portable_kernel(Algorithm algorithm) {
 
 std::optional<Sha512Kernel> sha512_kernel() {
 #ifdef SHOAL_X86_KERNELS
-    if (__builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw"))
+    if (has_avx512())
         return Sha512Kernel{kAvx512Lanes / 2, compress_sha512_avx512};
     if (__builtin_cpu_supports("avx2")) return Sha512Kernel{kAvx2Lanes / 2, compress_sha512_avx2};
 #endif

@@ -17,6 +17,7 @@ void compress_sha256_avx2(std::uint32_t* states, const std::byte* const* data, s
 void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
 void compress_sha256_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
 /// These have half as many lanes.
+void compress_sha1_avx512vl(std::uint32_t* states, const std::byte* const* data, std::size_t blocks);
 void compress_sha512_avx2(std::uint64_t* states, const std::byte* const* data, std::size_t blocks);
 void compress_sha512_avx512(std::uint64_t* states, const std::byte* const* data, std::size_t blocks);
 
