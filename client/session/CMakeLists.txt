@@ -49,7 +49,6 @@ add_library(shoal_session_plugins STATIC
   internals/connection_state.cpp
   internals/handshake.cpp
   internals/send_hold.cpp
-  internals/torrent_sockets.cpp
   internals/udp_sockets.cpp
   internals/unbound_address.cpp
   internals/utp_socket.cpp

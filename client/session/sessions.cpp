@@ -165,7 +165,7 @@ lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refus
 
 TorrentStatus Sessions::status(const lt::torrent_handle& torrent) const {
     if (stripes_) stripes_->count_payload();
-    TorrentStatus status = status_of(torrent);
+    TorrentStatus status = status_of(torrent, fan_out_.tcp_sockets(torrent.info_hashes()));
     refused_peers_->add_to(status, torrent);
     return status;
 }

@@ -16,6 +16,7 @@
 #include "client/session/fanout/streamed_origin.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "client/session/internals/announced_id.hpp"
+#include "client/session/internals/connection_state.hpp"
 #include "common/base/mutex.hpp"
 #include "common/base/thread_name.hpp"
 
@@ -81,8 +82,10 @@ class FanOut::Session : public lt::plugin, public std::enable_shared_from_this<S
 
     std::shared_ptr<FanOutView> view(const lt::info_hash_t& torrent) const {
         const Lock lock(mutex_);
-        const auto found = views_.find(torrent);
-        return found == views_.end() ? nullptr : found->second.lock();
+        // A magnet link may have named only one hash of a hybrid torrent.
+        for (const lt::info_hash_t& key : {torrent, lt::info_hash_t(torrent.v1), lt::info_hash_t(torrent.v2)})
+            if (const auto found = views_.find(key); found != views_.end()) return found->second.lock();
+        return nullptr;
     }
 
   private:
@@ -171,6 +174,17 @@ int FanOut::rationing_origins(const lt::info_hash_t& torrent) const {
     if (view == nullptr) return 0;
     const Lock lock(view->mutex);
     return view->rationing_origins;
+}
+
+std::map<lt::tcp::endpoint, int> FanOut::tcp_sockets(const lt::info_hash_t& torrent) const {
+    std::map<lt::tcp::endpoint, int> sockets;
+    const auto view = session_->view(torrent);
+    if (view == nullptr) return sockets;
+    for (const lt::peer_connection_handle& connection : view->connections)
+        if (lt::tcp::socket* const socket = internals::tcp_socket(connection);
+            socket != nullptr && socket->is_open())
+            sockets.emplace(connection.remote(), socket->native_handle());
+    return sockets;
 }
 
 void FanOut::set_priority(const lt::info_hash_t& torrent, int priority) const {

@@ -2,6 +2,8 @@
 
 #include <chrono>
 #include <libtorrent/fwd.hpp>
+#include <libtorrent/socket.hpp>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -60,6 +62,9 @@ class FanOut {
     [[nodiscard]] int rationing_origins(const libtorrent::info_hash_t& torrent) const;
     /// See RationOptions::priority. It lasts while libtorrent has the torrent. From any thread.
     void set_priority(const libtorrent::info_hash_t& torrent, int priority) const;
+    /// Returns the descriptors of the torrent's TCP connections by their remote ends. For the network thread.
+    [[nodiscard]] std::map<libtorrent::tcp::endpoint, int> tcp_sockets(
+        const libtorrent::info_hash_t& torrent) const;
 
     /// Adds what libtorrent does not know: rationing origins, seeds of other zones, and slow suppliers. Up to
     /// a second

@@ -79,7 +79,7 @@ void TorrentPolicy::begin() {
 
 std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection& connection) {
     if (connection.type() != lt::connection_type::bittorrent) return nullptr;
-    connections_.push_back(connection);
+    view_->connections.push_back(connection);
     if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
     use_equal_slots(connection);
     const auto role = role_for(connection);
@@ -250,8 +250,8 @@ void TorrentPolicy::on_state(lt::torrent_status::state_t state) {
 }
 
 bool TorrentPolicy::idles() {
-    const bool had_some = !connections_.empty();
-    std::erase_if(connections_, [](const Connection& connection) {
+    const bool had_some = !view_->connections.empty();
+    std::erase_if(view_->connections, [](const Connection& connection) {
         return connection.native_handle() == nullptr || connection.is_disconnecting();
     });
     // What the last ones were sent is still to be counted.

@@ -30,6 +30,8 @@ namespace shoal::client {
 /// What other threads may see of a torrent.
 struct FanOutView {
     std::atomic<int> priority = 0;
+    /// For the network thread only. Some may have ended.
+    std::vector<libtorrent::peer_connection_handle> connections;
     Mutex mutex;
     std::optional<policy::Ration::Status> ration SHOAL_GUARDED_BY(mutex);
     int rationing_origins SHOAL_GUARDED_BY(mutex) = 0;  ///< connected; they hide what they have
@@ -177,7 +179,6 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     std::unordered_map<policy::PeerId, Peer> peers_;
     policy::PeerId next_peer_ = 1;
     std::vector<Origin> origins_;
-    std::vector<Connection> connections_;  ///< those that have ended until the next tick
     std::set<libtorrent::address> distrusted_;
     policy::TimePoint idle_since_;
     std::int64_t uploaded_ = 0;  ///< bytes

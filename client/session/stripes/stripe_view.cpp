@@ -44,7 +44,9 @@ void StripeView::add_to(TorrentStatus& status) const {
     std::uint64_t bytes_have = 0;
     for (const Stripe& stripe : stripes) {
         unless_removed([&] {
-            TorrentStatus one = on_network_thread(stripe.session, [&] { return status_of(stripe.torrent); });
+            TorrentStatus one = on_network_thread(stripe.session, [&] {
+                return status_of(stripe.torrent, stripe.fan_out->tcp_sockets(stripe.torrent.info_hashes()));
+            });
             stripe.fan_out->add_to(one, stripe.torrent.info_hashes());
             status.origins_at_work = std::max(status.origins_at_work, one.origins_at_work);
             if (one.slow_suppliers.example || one.slow_suppliers.includes_this_host)

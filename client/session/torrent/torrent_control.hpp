@@ -4,6 +4,7 @@
 #include <libtorrent/download_priority.hpp>
 #include <libtorrent/fwd.hpp>
 #include <libtorrent/units.hpp>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,7 +27,8 @@ std::vector<lt::announce_entry> announce_entries(const std::vector<std::vector<s
 /// libtorrent neither hashes it again nor asks for it.
 bool has_unverified_piece(const lt::torrent_handle& torrent);
 /// All but what only the session knows: origins that ration, limits of all torrents.
-TorrentStatus status_of(const lt::torrent_handle& torrent);
+/// @param sockets  see FanOut::tcp_sockets
+TorrentStatus status_of(const lt::torrent_handle& torrent, const std::map<lt::tcp::endpoint, int>& sockets);
 TorrentActivity activity_of(TorrentId id, const lt::torrent_status& status);
 std::vector<PeerDetail> peers_of(const lt::torrent_handle& torrent);
 std::vector<TrackerDetail> trackers_of(const lt::torrent_handle& torrent);

@@ -7,7 +7,6 @@
 #include <libtorrent/torrent_status.hpp>
 #include <vector>
 
-#include "client/session/internals/torrent_sockets.hpp"
 #include "client/session/torrent/torrent_control.hpp"
 
 namespace shoal::client {
@@ -62,10 +61,10 @@ void examine_connection(const info& peer, int socket, TorrentStatus& status) {
         status.silent_peer = SilentPeer{*health, peer.total_download > 0};
 }
 
-void count_peers(const lt::torrent_handle& torrent, TorrentStatus& status) {
+void count_peers(const lt::torrent_handle& torrent, const std::map<lt::tcp::endpoint, int>& sockets,
+                 TorrentStatus& status) {
     std::vector<info> peers;
     torrent.get_peer_info(peers);
-    const auto sockets = internals::tcp_sockets(torrent);
     for (const info& peer : peers) {
         if (peer.flags & (info::handshake | info::connecting)) continue;
         ++status.peers;
@@ -87,7 +86,7 @@ void count_peers(const lt::torrent_handle& torrent, TorrentStatus& status) {
 
 }  // namespace
 
-TorrentStatus status_of(const lt::torrent_handle& torrent) {
+TorrentStatus status_of(const lt::torrent_handle& torrent, const std::map<lt::tcp::endpoint, int>& sockets) {
     const lt::torrent_status from = torrent.status(lt::torrent_handle::query_accurate_download_counters);
     TorrentStatus status;
     status.state = state_of(from);
@@ -102,7 +101,7 @@ TorrentStatus status_of(const lt::torrent_handle& torrent) {
     status.peers_known = from.list_peers;
     if (from.num_incomplete >= 0) status.tracker_leechers = from.num_incomplete;
     if (from.num_complete >= 0) status.tracker_seeds = from.num_complete;
-    count_peers(torrent, status);
+    count_peers(torrent, sockets, status);
     return status;
 }
 
