@@ -1,25 +1,16 @@
 #include "client/content/resume_record.hpp"
 
-#include <openssl/evp.h>
-
-#include <array>
 #include <nlohmann/json.hpp>
+
+#include "client/content/record_frame.hpp"
 
 namespace shoal::client {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::string_view kMagic = "shoal resume 2\n";
-constexpr std::string_view kFirstMagic = "shoal resume 1\n";
-constexpr std::size_t kDigestBytes = 32;
-
-std::string sha256(std::string_view data) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    EVP_Digest(data.data(), data.size(), digest.data(), &size, EVP_sha256(), nullptr);
-    return {digest.begin(), digest.begin() + size};
-}
+constexpr RecordFrame kResumeFrame{"shoal resume 2\n", RecordFrame::Checksum::kBinary};
+constexpr RecordFrame kFirstResumeFrame{"shoal resume 1\n", RecordFrame::Checksum::kBinary};
 
 json::binary_t to_binary(std::string_view text) {
     return json::binary_t({text.begin(), text.end()});
@@ -70,20 +61,13 @@ std::string encode_resume_record(const ResumeRecord& record) {
                        {"hashes", to_binary(record.hashes)},
                        {"source", to_binary(record.source)},
                        {"info_hash", to_binary(record.info_hash)}};
-    const std::vector<std::uint8_t> packed = json::to_cbor(body);
-    const std::string content(packed.begin(), packed.end());
-    return std::string(kMagic) + sha256(content) + content;
+    return kResumeFrame.encode(body);
 }
 
 std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
-    const bool is_first = bytes.starts_with(kFirstMagic);
-    if ((!is_first && !bytes.starts_with(kMagic)) || bytes.size() < kMagic.size() + kDigestBytes)
-        return std::nullopt;
-    const std::string_view digest = bytes.substr(kMagic.size(), kDigestBytes);
-    const std::string_view content = bytes.substr(kMagic.size() + kDigestBytes);
-    if (sha256(content) != digest) return std::nullopt;
+    const bool is_first = bytes.starts_with(kFirstResumeFrame.title);
     try {
-        const json body = json::from_cbor(content.begin(), content.end());
+        const json body = (is_first ? kFirstResumeFrame : kResumeFrame).decode(bytes);
         ResumeRecord record;
         record.have = unpack_bits(from_binary(body.at("have")), body.at("pieces").get<std::size_t>());
         record.swarm_state = from_binary(body.at("swarm_state"));
@@ -106,7 +90,7 @@ std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
         record.info_hash = from_binary(body.at("info_hash"));
         return record;
     } catch (const std::exception&) {
-        return std::nullopt;  // another version's: its digest is right, its content is not
+        return std::nullopt;  // damaged, or of another version
     }
 }
 

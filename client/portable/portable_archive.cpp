@@ -11,10 +11,10 @@
 #include "client/portable/gzip.hpp"
 #include "client/portable/libraries.hpp"
 #include "client/portable/tar.hpp"
+#include "common/base/digest.hpp"
 #include "common/net/libcurl.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/portable_root.hpp"
-#include "hashing/hex_digest.hpp"
 
 // Defined in embedded.s.
 extern "C" const char kLauncher[] asm("shoal_launcher");
@@ -135,7 +135,7 @@ ArchiveMembers members_of_unpacked_archive(const fs::path& root, ArchiveContent 
 }  // namespace
 
 std::string short_digest(std::string_view bytes) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256, bytes).substr(0, kIdDigits);
+    return sha256_hex(bytes).substr(0, kIdDigits);
 }
 
 std::string running_program_id() {
@@ -150,8 +150,7 @@ std::string running_program_id() {
         files.insert({{"loader", dynamic_loader()}, {"shoal", "/proc/self/exe"}});
     }
     std::string digests;
-    for (const auto& [name, path] : files)
-        digests += hashing::hex_digest(hashing::Algorithm::kSha256, read_file(path, kMaxMemberBytes));
+    for (const auto& [name, path] : files) digests += sha256_hex(read_file(path, kMaxMemberBytes));
     return short_digest(digests);
 }
 

@@ -6,8 +6,8 @@
 
 #include "client/content/free_space.hpp"
 #include "client/send/user_cache.hpp"
+#include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
 namespace {
@@ -59,8 +59,7 @@ fs::path DownloadCache::entry(const std::string& key) const {
     if (root.empty())
         throw Error(ExitCode::kFileSystem, "~/.cache", "is unknown or belongs to another user",
                     "choose a directory for downloads with --cache-dir");
-    return root / (std::string(kDownloadPrefix) +
-                   hashing::hex_digest(hashing::Algorithm::kSha256, key).substr(0, kDownloadDigits));
+    return root / (std::string(kDownloadPrefix) + sha256_hex(key).substr(0, kDownloadDigits));
 }
 
 void DownloadCache::make_room(const LocalCopy& copy) const {

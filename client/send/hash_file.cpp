@@ -6,32 +6,20 @@
 #include <string>
 #include <utility>
 
+#include "client/content/record_frame.hpp"
 #include "common/posix/file_io.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
-namespace {
-
-std::string hash_file_header(std::string_view title, std::string_view body) {
-    return std::string(title) + hashing::hex_digest(hashing::Algorithm::kSha256, body);
-}
-
-}  // namespace
 
 nlohmann::json read_hash_file(const std::filesystem::path& file, std::string_view title) {
-    constexpr std::size_t kChecksumDigits = 64;
-    const std::string bytes = read_file(file, manifest::kMaxManifestBytes);
-    const std::string body = bytes.substr(title.size() + kChecksumDigits);
-    if (!bytes.starts_with(hash_file_header(title, body)))
-        throw std::runtime_error("the file is damaged or has another version");
-    return nlohmann::json::from_cbor(body);
+    return RecordFrame{title, RecordFrame::Checksum::kHex}.decode(
+        read_file(file, manifest::kMaxManifestBytes));
 }
 
 void write_hash_file(const std::filesystem::path& file, std::string_view title, const nlohmann::json& body) {
-    std::string bytes;
-    nlohmann::json::to_cbor(body, bytes);
-    write_file_atomically(file, hash_file_header(title, bytes) + bytes, Overwrite::kYes);
+    write_file_atomically(file, RecordFrame{title, RecordFrame::Checksum::kHex}.encode(body),
+                          Overwrite::kYes);
 }
 
 nlohmann::json pieces_to_json(const std::vector<hashing::Sha1Digest>& pieces) {

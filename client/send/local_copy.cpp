@@ -12,11 +12,11 @@
 #include "client/content/private_directory.hpp"
 #include "client/content/resume_record.hpp"
 #include "client/send/content_snapshot.hpp"
+#include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
 
@@ -27,7 +27,7 @@ namespace {
 constexpr int kCopyStateFormat = 1;
 
 std::string identity_digest(const std::string& identity) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256, identity);
+    return sha256_hex(identity);
 }
 
 /// A directory stays while a published release is served from a snapshot in it.

@@ -8,10 +8,10 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/free_space.hpp"
+#include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/ceiling.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -107,7 +107,7 @@ std::shared_ptr<LocalCopy> RemoteContent::for_publish(const DownloadCache& cache
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::beside(const fs::path& place) const {
-    const std::string digest = hashing::hex_digest(hashing::Algorithm::kSha256, place.filename().string());
+    const std::string digest = sha256_hex(place.filename().string());
     auto copy = open(place.parent_path() / (".shoal-" + digest.substr(0, 32)));
     prepare(*copy, nullptr);
     return copy;

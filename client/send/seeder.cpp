@@ -8,8 +8,8 @@
 #include <utility>
 #include "client/content/existing_content.hpp"
 #include "client/metainfo/resolve.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/hex.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::client {
 
@@ -82,8 +82,7 @@ bool Seeder::is_intact(TorrentId torrent, std::uint32_t piece) const {
     reader.seek(offset);
     reader.read(reinterpret_cast<std::byte*>(bytes.data()), bytes.size());
     constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
-    return hashing::hex_digest(hashing::Algorithm::kSha1, bytes) ==
-           hex(manifest::v1_hashes_of(seed.manifest).substr(piece * kHash, kHash));
+    return sha1_hex(bytes) == hex(manifest::v1_hashes_of(seed.manifest).substr(piece * kHash, kHash));
 }
 
 Seed Seeder::withdraw(TorrentId torrent) {

@@ -7,7 +7,7 @@
 #include <cstdlib>
 
 #include "client/content/private_directory.hpp"
-#include "hashing/hex_digest.hpp"
+#include "common/base/digest.hpp"
 
 namespace shoal::client {
 
@@ -25,7 +25,7 @@ fs::path hashes_file(const fs::path& source, const char* suffix) {
 fs::path user_cache_file(const char* name, const fs::path& source) {
     const fs::path directory = user_cache_directory(name);
     if (directory.empty() || (directory / "").string().starts_with((source / "").string())) return {};
-    return directory / hashing::hex_digest(hashing::Algorithm::kSha256, source.string());
+    return directory / sha256_hex(source.string());
 }
 
 fs::path user_cache_directory(const char* name) {

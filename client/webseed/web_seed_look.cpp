@@ -1,7 +1,6 @@
 #include "client/webseed/web_seed_look.hpp"
 
 #include <fmt/format.h>
-#include <openssl/evp.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +9,7 @@
 #include <string_view>
 
 #include "client/webseed/web_seed_files.hpp"
+#include "common/base/digest.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/net/ip_networks.hpp"
@@ -173,19 +173,11 @@ std::optional<std::string> fetch_piece(const std::vector<FilePart>& parts, const
     return piece;
 }
 
-template <typename Digest>
-Digest digest_of(std::string_view bytes, const EVP_MD* kind) {
-    Digest digest{};
-    EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, kind, nullptr);
-    return digest;
-}
-
 /// The root over the blocks of a piece (BEP 52). The tree of a file of one piece is only as wide as it needs.
 hashing::Sha256Digest root_of(std::string_view piece, std::uint32_t piece_size, bool whole_file) {
     std::vector<hashing::Sha256Digest> leaves;
     for (std::size_t at = 0; at < piece.size(); at += hashing::kBlockBytes)
-        leaves.push_back(
-            digest_of<hashing::Sha256Digest>(piece.substr(at, hashing::kBlockBytes), EVP_sha256()));
+        leaves.push_back(sha256(piece.substr(at, hashing::kBlockBytes)));
     const std::size_t width =
         whole_file ? std::bit_ceil(leaves.size()) : piece_size / std::size_t{hashing::kBlockBytes};
     return hashing::merkle_root(hashing::portable_kernel(hashing::Algorithm::kSha256), leaves, width, {});
@@ -201,7 +193,7 @@ bool has_other_bytes(const std::string& web_seed, const manifest::Manifest& mani
     const std::vector<FilePart> parts = parts_of_piece(web_seed, manifest, piece);
     const auto bytes = parts.empty() ? std::nullopt : fetch_piece(parts, rules, stopped);
     if (!bytes) return false;
-    if (v1) return digest_of<hashing::Sha1Digest>(*bytes, EVP_sha1()) != expected.v1[piece];
+    if (v1) return sha1(*bytes) != expected.v1[piece];
     const bool whole_file = parts.front().file_size <= manifest.piece_size;
     return root_of(*bytes, manifest.piece_size, whole_file) != *expected.v2[piece];
 }

@@ -33,17 +33,6 @@ KeyPointer secret_key(const Ed25519Seed& seed) {
     return key;
 }
 
-template <std::size_t kSize>
-std::array<std::uint8_t, kSize> digest(std::string_view bytes, const EVP_MD* algorithm,
-                                       std::string_view name) {
-    std::array<std::uint8_t, kSize> out{};
-    unsigned size = 0;
-    require(
-        EVP_Digest(bytes.data(), bytes.size(), out.data(), &size, algorithm, nullptr) == 1 && size == kSize,
-        name);
-    return out;
-}
-
 }  // namespace
 
 Ed25519Public public_of(const Ed25519Seed& seed) {
@@ -79,11 +68,10 @@ bool ed25519_verify(std::string_view message, const Signature& signature, const 
 }
 
 std::array<std::uint8_t, 64> blake2b(std::string_view bytes) {
-    return digest<64>(bytes, EVP_blake2b512(), "BLAKE2b");
-}
-
-Sha256 sha256(std::string_view bytes) {
-    return digest<32>(bytes, EVP_sha256(), "SHA-256");
+    std::array<std::uint8_t, 64> out{};
+    require(EVP_Digest(bytes.data(), bytes.size(), out.data(), nullptr, EVP_blake2b512(), nullptr) == 1,
+            "BLAKE2b");
+    return out;
 }
 
 void fill_randomly(std::uint8_t* bytes, std::size_t size) {

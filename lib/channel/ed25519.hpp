@@ -6,6 +6,8 @@
 #include <string_view>
 
 /// The primitives of a channel, from OpenSSL. Nothing of them is our own.
+#include "common/base/digest.hpp"
+
 namespace shoal::channel {
 
 using Ed25519Public = std::array<std::uint8_t, 32>;
@@ -26,7 +28,6 @@ bool ed25519_verify(std::string_view message, const Signature& signature, const 
 
 /// RFC 7693 with 64 bytes, without a key.
 std::array<std::uint8_t, 64> blake2b(std::string_view bytes);
-Sha256 sha256(std::string_view bytes);
 
 /// From the system's source. Throws Error (kFailed) where that fails.
 void fill_randomly(std::uint8_t* bytes, std::size_t size);

@@ -1,12 +1,11 @@
 #include "channel/package_torrent.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
 #include <bit>
 
 #include "channel/bencode_reader.hpp"
 #include "channel/ed25519.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/bencode_writer.hpp"
 #include "manifest/manifest.hpp"
 
@@ -20,19 +19,13 @@ std::uint64_t package_piece_size(std::uint64_t size) {
     return std::max<std::uint64_t>(32U << 10, std::bit_ceil(size / kMaxPackagePieces + 1));
 }
 
-InfoHash sha1_of(std::string_view bytes) {
-    InfoHash hash{};
-    EVP_Digest(bytes.data(), bytes.size(), hash.data(), nullptr, EVP_sha1(), nullptr);
-    return hash;
-}
-
 }  // namespace
 
 PackageTorrent PackageTorrent::of(std::string_view package) {
     PackageTorrent torrent{package.size(), {}};
     const std::uint64_t piece_size = package_piece_size(package.size());
     for (std::size_t at = 0; at < package.size(); at += piece_size)
-        torrent.pieces += view(sha1_of(package.substr(at, piece_size)));
+        torrent.pieces += view(sha1(package.substr(at, piece_size)));
     return torrent;
 }
 
@@ -64,7 +57,7 @@ std::string PackageTorrent::info() const {
 }
 
 InfoHash PackageTorrent::info_hash() const {
-    return sha1_of(info());
+    return sha1(info());
 }
 
 std::string without_chunk_index(std::string_view package) {

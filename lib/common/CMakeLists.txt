@@ -1,6 +1,7 @@
 configure_file(base/version.cpp.in version.cpp @ONLY)
 
 add_library(shoal_common STATIC
+  base/digest.cpp
   base/error.cpp
   base/log.cpp
   base/rate_meter.cpp
@@ -58,6 +59,8 @@ add_library(shoal_common STATIC
   "${CMAKE_CURRENT_BINARY_DIR}/version.cpp")
 # A new version then compiles nothing else.
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/version.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# It defines a macro for the headers of OpenSSL.
+set_source_files_properties(base/digest.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 target_link_libraries(shoal_common
   PUBLIC fmt::fmt Threads::Threads
   PRIVATE shoal_warnings OpenSSL::Crypto spdlog::spdlog nlohmann_json::nlohmann_json)

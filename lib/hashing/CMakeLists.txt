@@ -3,7 +3,6 @@ add_library(shoal_hashing STATIC
   content.cpp
   hash_job.cpp
   hash_worker.cpp
-  hex_digest.cpp
   holes.cpp
   kernel_choice.cpp
   lane_hasher.cpp

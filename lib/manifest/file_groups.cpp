@@ -7,9 +7,9 @@
 #include <span>
 #include <utility>
 
+#include "common/base/digest.hpp"
 #include "common/posix/for_each_index.hpp"
 #include "hashing/chunks/cut_content.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/draft.hpp"
 #include "manifest/manifest_writer.hpp"
 
@@ -72,7 +72,7 @@ std::vector<FileGroup> find_groups(const CreatePlan& plan, const Walk& walk, boo
                     .append("\n");
         }
         group.files = {first, file};
-        if (cacheable) group.key = hashing::hex_digest(hashing::Algorithm::kSha256, versions);
+        if (cacheable) group.key = sha256_hex(versions);
         if (group.bytes > 0) groups.push_back(std::move(group));
     }
     return groups;

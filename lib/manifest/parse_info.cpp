@@ -8,9 +8,9 @@
 #include <limits>
 #include <utility>
 
+#include "common/base/digest.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/decode.hpp"
 #include "manifest/parse_files.hpp"
 #include "manifest/path_rules.hpp"
@@ -199,13 +199,13 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
             throw bad_torrent(source_name, fmt::format("it has {} piece hashes for {} pieces",
                                                        out.pieces.size() / 20, pieces));
         }
-        manifest.info_hash_v1 = hashing::hex_digest(hashing::Algorithm::kSha1, raw_bytes(node));
+        manifest.info_hash_v1 = sha1_hex(raw_bytes(node));
     } else if (const auto stray = node.dict_find_string("pieces")) {
         // libtorrent counts them though no v1 file list uses them.
         if (static_cast<std::uint64_t>(stray.string_length()) != pieces * 20)
             throw bad_torrent(source_name, "it has v1 piece hashes that do not match its files");
     }
-    if (v2) manifest.info_hash_v2 = hashing::hex_digest(hashing::Algorithm::kSha256, raw_bytes(node));
+    if (v2) manifest.info_hash_v2 = sha256_hex(raw_bytes(node));
     // A v2 file whose layer is missing needs no hashes for its pieces, and could be said to have billions.
     if (pieces > kMaxManifestBytes / sizeof(hashing::Sha1Digest))
         throw bad_torrent(source_name, "it has too many pieces");

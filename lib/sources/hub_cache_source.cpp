@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/base/digest.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/printable.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/path_rules.hpp"
 #include "sources/remote_listing.hpp"
 
@@ -81,7 +81,7 @@ manifest::Walk HubCacheSource::list(const manifest::WalkOptions& options, const 
         pinned || location.path.empty() ? hub_.list_repository(stopped) : std::vector<HubFile>();
     if (pinned || all.size() == listing.files.size()) {
         const std::string tree = tree_document(all);
-        add_text("trees/" + commit() + ".json", tree, hashing::hex_digest(hashing::Algorithm::kSha256, tree));
+        add_text("trees/" + commit() + ".json", tree, sha256_hex(tree));
     }
     return walk;
 }

@@ -10,12 +10,12 @@
 #include <map>
 #include <string_view>
 
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/net/url.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::sources {
 namespace {
@@ -66,8 +66,7 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
     const std::string scope = credential_scope(store, time);
     std::string key = "AWS4" + store.key.secret;
     for (const std::string_view part : split_at(scope, '/')) key = hmac(key, part);
-    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope,
-                                     hashing::hex_digest(hashing::Algorithm::kSha256, request))));
+    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_hex(request))));
 }
 
 }  // namespace
@@ -75,7 +74,7 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
 void sign_request(fetch::HttpRequest& request, const S3Store& store, std::int64_t now) {
     const UrlText url = split_url(request.url).value();
     const std::string time = amz_date(now);
-    const std::string payload_hash = hashing::hex_digest(hashing::Algorithm::kSha256, "");
+    const std::string payload_hash = sha256_hex("");
     // The host is stated, because libcurl may spell it differently.
     request.headers.push_back("Host: " + host_header(url));
     request.headers.push_back("x-amz-content-sha256: " + payload_hash);

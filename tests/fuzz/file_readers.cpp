@@ -9,10 +9,10 @@
 #include "client/channels/follow/follow_record.hpp"
 #include "client/content/resume_record.hpp"
 #include "client/daemon/state/state_store.hpp"
+#include "common/base/digest.hpp"
 #include "common/cli/config_file.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/text/hex.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/each/made_record.hpp"
 #include "tests/fuzz/reader.hpp"
 #include "tracker/access/access_lists.hpp"
@@ -82,8 +82,7 @@ constexpr std::size_t kDigest = 32;
 /// Of a record only what its digest covers: no fuzzer guesses a digest.
 bool read_resume(std::string_view content) {
     std::string digest(kDigest, '\0');
-    read_hex(hashing::hex_digest(hashing::Algorithm::kSha256, content),
-             {reinterpret_cast<std::uint8_t*>(digest.data()), digest.size()});
+    read_hex(sha256_hex(content), {reinterpret_cast<std::uint8_t*>(digest.data()), digest.size()});
     const auto record = client::decode_resume_record(resume_title() + digest + std::string(content));
     if (!record) return false;
     const std::string bytes = client::encode_resume_record(*record);

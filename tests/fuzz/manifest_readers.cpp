@@ -5,9 +5,9 @@
 
 #include "client/metainfo/magnet.hpp"
 #include "client/session/torrent/torrent_params.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/hex.hpp"
 #include "hashing/chunks/chunk_index.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/edit.hpp"
 #include "manifest/lint.hpp"
 #include "manifest/manifest.hpp"
@@ -25,8 +25,7 @@ std::string bytes_of(std::string_view key, std::string_view value) {
 
 std::string sha256(std::string_view text) {
     std::string digest(32, '\0');
-    read_hex(hashing::hex_digest(hashing::Algorithm::kSha256, text),
-             {reinterpret_cast<std::uint8_t*>(digest.data()), digest.size()});
+    read_hex(sha256_hex(text), {reinterpret_cast<std::uint8_t*>(digest.data()), digest.size()});
     return digest;
 }
 

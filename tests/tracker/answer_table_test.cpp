@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "common/base/digest.hpp"
 #include "common/fleet/fleet.hpp"
 #include "tracker/web/answer_table.hpp"
 
@@ -9,13 +10,13 @@ namespace {
 TEST(AnswerTable, TheNewestAnswerWinsAndTheSameBodyIsNotSentAgain) {
     AnswerTable table;
     const AnswerKey key{{1}};
-    EXPECT_TRUE(table.offer(key, 5, fleet::sha256_hex("one")));
+    EXPECT_TRUE(table.offer(key, 5, sha256_hex("one")));
     table.put(key, {5, "one"});
-    EXPECT_FALSE(table.offer(key, 7, fleet::sha256_hex("one")));
-    EXPECT_FALSE(table.offer(key, 6, fleet::sha256_hex("two")));
+    EXPECT_FALSE(table.offer(key, 7, sha256_hex("one")));
+    EXPECT_FALSE(table.offer(key, 6, sha256_hex("two")));
     table.put(key, {6, "two"});
     EXPECT_EQ(table.get(key).value().body, "one");
-    EXPECT_TRUE(table.offer(key, 8, fleet::sha256_hex("two")));
+    EXPECT_TRUE(table.offer(key, 8, sha256_hex("two")));
     table.put(key, {8, "two"});
     EXPECT_EQ(table.get(key).value().body, "two");
 }
@@ -24,7 +25,7 @@ TEST(AnswerTable, AFullTableDropsTheOldestAnswer) {
     AnswerTable table(2 * AnswerTable::kEntryBytes);
     table.put({{1}}, {1, ""});
     table.put({{2}}, {2, ""});
-    table.offer({{1}}, 3, fleet::sha256_hex(""));
+    table.offer({{1}}, 3, sha256_hex(""));
     table.put({{3}}, {4, ""});
     EXPECT_TRUE(table.get({{1}}));
     EXPECT_FALSE(table.get({{2}}));

@@ -1,5 +1,6 @@
 #include "tracker/web/answer_table.hpp"
 
+#include "common/base/digest.hpp"
 #include "common/fleet/fleet.hpp"
 
 namespace shoal::tracker {
@@ -17,7 +18,7 @@ bool AnswerTable::offer(const AnswerKey& key, std::int64_t time, std::string_vie
 }
 
 void AnswerTable::put(const AnswerKey& key, Answer answer) {
-    std::string sha256 = fleet::sha256_hex(answer.body);
+    std::string sha256 = sha256_hex(answer.body);
     const Lock lock(mutex_);
     if (const auto found = entries_.find(key); found != entries_.end()) {
         if (answer.time <= found->second.answer.time) return;

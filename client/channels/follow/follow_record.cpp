@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "channel/release.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
@@ -78,7 +79,7 @@ LocalRelease release_from(const json& from) {
     if (from.contains("signed")) {
         release.signed_bytes = bytes_of(from, "signed");
         release.signature = bytes_of(from, "signature");
-        if (channel::sha256(release.signed_bytes) != release.name.digest) throw damaged("signed");
+        if (sha256(release.signed_bytes) != release.name.digest) throw damaged("signed");
         release.previous = channel::read_release(release.signed_bytes, "a release").previous;
     }
     // It is deleted one day: it must be one below the channel's.

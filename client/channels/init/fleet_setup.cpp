@@ -11,6 +11,7 @@
 
 #include "client/channels/publish/key_files.hpp"
 #include "client/fleet/operator_files.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/fleet.hpp"
 #include "common/posix/file_io.hpp"
@@ -32,7 +33,7 @@ constexpr unsigned kFleetFileMode = 0640;
 std::string create_token(const fs::path& path) {
     const std::string token = fleet::new_secret();
     write_file_atomically(path, token + "\n", Overwrite::kNo, kPrivateFile);
-    return fleet::sha256_hex(token);
+    return sha256_hex(token);
 }
 
 /// The new file keeps the owner, group and mode of the old one, on which the services' access depends.

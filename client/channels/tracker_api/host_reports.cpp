@@ -7,6 +7,7 @@
 
 #include "channel/ed25519.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
@@ -35,17 +36,16 @@ std::string reason_text(std::string_view why) {
 
 nlohmann::json without_download(const HostReport& report) {
     constexpr std::size_t kPlaceDigits = 16;
-    nlohmann::json body{
-        {"host", report.host},
-        {"name", report.name},
-        {"place", hex(channel::view(channel::sha256(report.directory))).substr(0, kPlaceDigits)},
-        {"labels", report.labels},
-        {"state", report.state},
-        {"why", reason_text(report.why)},
-        {"current", report.current},
-        {"newest", report.newest},
-        {"sequence", report.sequence},
-        {"interval", kReportInterval.count()}};
+    nlohmann::json body{{"host", report.host},
+                        {"name", report.name},
+                        {"place", hex(channel::view(sha256(report.directory))).substr(0, kPlaceDigits)},
+                        {"labels", report.labels},
+                        {"state", report.state},
+                        {"why", reason_text(report.why)},
+                        {"current", report.current},
+                        {"newest", report.newest},
+                        {"sequence", report.sequence},
+                        {"interval", kReportInterval.count()}};
     if (!report.digest.empty()) body["digest"] = report.digest;
     return body;
 }

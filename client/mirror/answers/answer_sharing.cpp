@@ -7,10 +7,10 @@
 #include <thread>
 
 #include "client/mirror/cache/cache_context.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 namespace {
@@ -80,9 +80,8 @@ bool AnswerSharing::offer_changes(TrackerServer& tracker, Progress& progress) {
     nlohmann::json offers = nlohmann::json::array();
     for (const StoredAnswer& answer : answers)
         if (answer.bytes.size() <= kMaxSharedBytes)
-            offers.push_back({{"key", answer.key},
-                              {"time", answer.time},
-                              {"sha256", hashing::hex_digest(hashing::Algorithm::kSha256, answer.bytes)}});
+            offers.push_back(
+                {{"key", answer.key}, {"time", answer.time}, {"sha256", sha256_hex(answer.bytes)}});
     fetch::HttpRequest request = tracker.api().request("POST", "answers");
     request.body = dump_json(offers);
     const auto reply = ask(tracker, request, progress.connection);
@@ -126,8 +125,8 @@ std::optional<StoredAnswer> AnswerSharing::await(const std::string& key) {
         if (!reply->body.empty()) return StoredAnswer{key, 0, std::move(reply->body)};
         if (pause.count() == 0) {
             // Trackers that share Redis share leases but not answers, so each needs a holder of its own.
-            const std::string lease = hashing::hex_digest(
-                hashing::Algorithm::kSha1, fmt::format("{} {}", key, reply->head.field("shoal-instance")));
+            const std::string lease =
+                sha1_hex(fmt::format("{} {}", key, reply->head.field("shoal-instance")));
             reply =
                 ask(*tracker, tracker->api().request("PUT", "leases/" + lease + "?holder=" + random_name()),
                     connection);

@@ -3,10 +3,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "common/base/digest.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
-#include "hashing/hex_digest.hpp"
 #include "sources/file_digest.hpp"
 
 namespace shoal::mirror {
@@ -16,7 +16,7 @@ constexpr int kAnswerFormat = 1;
 
 /// Trackers see only this, so they do not learn the names of private repositories.
 std::string answer_key(const std::string& name) {
-    return hashing::hex_digest(hashing::Algorithm::kSha1, name);
+    return sha1_hex(name);
 }
 
 std::string refusal_key(const std::string& repository) {

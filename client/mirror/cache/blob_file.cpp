@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/text/hex.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -45,7 +45,7 @@ bool BlobFile::is_intact(std::uint32_t piece, client::PieceChecksums& checksums,
     if (::pread(file_.get(), buffer.data(), buffer.size(), static_cast<off_t>(id_.offset_of(piece))) !=
         std::ssize(buffer))
         return false;
-    const auto sha1 = from_hex<20>(hashing::hex_digest(hashing::Algorithm::kSha1, buffer)).value();
+    const auto sha1 = shoal::sha1(buffer);
     return checksums.accept(piece, std::string(sha1.begin(), sha1.end()));
 }
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "common/base/digest.hpp"
 #include "common/base/log.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -15,7 +15,7 @@ BlobSupply::BlobSupply(CacheContext& context, client::Transfer& transfer, Remote
       file_(file),
       feed_(std::make_shared<PieceFeed>(remote_.id, file, context)),
       lease_(std::move(lease)),
-      second_lease_(hashing::hex_digest(hashing::Algorithm::kSha1, lease_)),
+      second_lease_(sha1_hex(lease_)),
       last_progress_(now) {}
 
 BlobSupply::~BlobSupply() {

@@ -2,9 +2,9 @@
 
 #include <cerrno>
 
+#include "common/base/digest.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/lost_writes.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -17,9 +17,7 @@ CacheEntry::CacheEntry(CacheContext& context, BlobDirectory directory, int failu
       swarm_name_(shared_ ? std::to_string(failures) +
                                 (directory_.id.scope.empty() ? "" : ' ' + directory_.id.scope)
                           : random_name()),
-      lease_(shared_
-                 ? hashing::hex_digest(hashing::Algorithm::kSha1, directory_.id.digest + ' ' + swarm_name_)
-                 : "") {
+      lease_(shared_ ? sha1_hex(directory_.id.digest + ' ' + swarm_name_) : "") {
     record_.folder = directory_.path;
     record_.name = directory_.id.file_name();
 }

@@ -2,9 +2,9 @@
 #include <nlohmann/json.hpp>
 
 #include "client/mirror/web/routes.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/percent_encoding.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 namespace {
@@ -96,7 +96,7 @@ class ManifestRequest {
         if (is_digest(reference_)) return reference_;
         if (std::string stated = answer.head.field("docker-content-digest"); is_digest(stated)) return stated;
         if (answer.body.empty()) return {};
-        return "sha256:" + hashing::hex_digest(hashing::Algorithm::kSha256, answer.body);
+        return "sha256:" + sha256_hex(answer.body);
     }
 
     /// Only a GET has the text of an error, and a registry may refuse every HEAD.

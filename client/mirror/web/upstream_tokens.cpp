@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "client/mirror/web/failure.hpp"
+#include "common/base/digest.hpp"
 #include "common/text/percent_encoding.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::mirror {
 
@@ -37,9 +37,8 @@ std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, 
 
 std::string Grants::key(std::string_view server, std::string_view repository,
                         const Credentials& credentials) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256,
-                               fmt::format("{}\n{}\n{}\n{}", server, repository,
-                                           static_cast<int>(credentials.kind), credentials.value));
+    return sha256_hex(fmt::format("{}\n{}\n{}\n{}", server, repository, static_cast<int>(credentials.kind),
+                                  credentials.value));
 }
 
 std::optional<std::string> Grants::find(const std::string& key, Time now) const {

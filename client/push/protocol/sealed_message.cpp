@@ -9,8 +9,8 @@
 
 #include "client/portable/gzip.hpp"
 #include "client/push/protocol/network_settings.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -61,14 +61,13 @@ SealedMessage seal_message(std::string_view message) {
     if (!apply_gcm(CipherDirection::kEncrypt, key, bytes, tag))
         throw Error(ExitCode::kFailed, "a message for the hosts", "OpenSSL cannot encrypt it");
     bytes += tag;
-    Frame end{Frame::Kind::kEnd, message.size(),
-              key + hashing::hex_digest(hashing::Algorithm::kSha256, bytes)};
+    Frame end{Frame::Kind::kEnd, message.size(), key + sha256_hex(bytes)};
     return {std::move(bytes), std::move(end)};
 }
 
 std::optional<std::string> unseal_message(std::string_view bytes, const Frame& end) {
     if (std::ssize(bytes) < kSealTagBytes || end.bytes.size() < kSealKeyBytes ||
-        end.bytes.substr(kSealKeyBytes) != hashing::hex_digest(hashing::Algorithm::kSha256, bytes))
+        end.bytes.substr(kSealKeyBytes) != sha256_hex(bytes))
         return std::nullopt;
     std::string compressed(bytes.begin(), bytes.end() - kSealTagBytes);
     std::string tag(bytes.substr(compressed.size()));

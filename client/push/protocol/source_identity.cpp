@@ -15,9 +15,9 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/verified_note.hpp"
 #include "client/push/protocol/network_settings.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client::push {
@@ -73,7 +73,7 @@ class SourceComparison {
     }
 
     [[nodiscard]] Sameness probe(const std::filesystem::path& directory, std::size_t level) const {
-        const Probe probe{level, ".shoal-" + hashing::hex_digest(hashing::Algorithm::kSha1, random_key())};
+        const Probe probe{level, ".shoal-" + sha1_hex(random_key())};
         const std::filesystem::path file = directory / probe.name;
         if (FileDescriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR)).get() < 0)
             return Sameness::kUnproven;

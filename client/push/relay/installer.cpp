@@ -9,7 +9,7 @@
 #include "client/portable/archive_file.hpp"
 #include "client/portable/frames.hpp"
 #include "client/portable/gzip.hpp"
-#include "hashing/hex_digest.hpp"
+#include "common/base/digest.hpp"
 
 namespace shoal::client::push {
 namespace {
@@ -17,8 +17,7 @@ namespace {
 RelayPayload archive_payload(PortableArchive archive) {
     const std::string relay = gzip_bytes(archive.launcher);
     const SharedBytes bytes = shared_bytes(std::move(archive.bytes));
-    const std::string line = fmt::format(
-        "{} {} {}\n", bytes->size(), hashing::hex_digest(hashing::Algorithm::kSha256, *bytes), relay.size());
+    const std::string line = fmt::format("{} {} {}\n", bytes->size(), sha256_hex(*bytes), relay.size());
     return {shared_bytes(line + relay), bytes, shared_bytes(encode_frame({Frame::Kind::kEnd})), bytes};
 }
 

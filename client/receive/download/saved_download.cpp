@@ -9,7 +9,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/resume_record.hpp"
-#include "hashing/hex_digest.hpp"
+#include "common/base/digest.hpp"
 #include "manifest/draft.hpp"
 
 namespace shoal::client {
@@ -20,11 +20,11 @@ std::string layout_of(const manifest::Manifest& manifest) {
     std::string text = fmt::format("{} {}", manifest.piece_size, manifest.single_file);
     for (const manifest::FileEntry& file : manifest.files)
         text += fmt::format("\n{} {} {}", file.size, file.pad, file.path) + '\0';
-    return hashing::hex_digest(hashing::Algorithm::kSha256, text);
+    return sha256_hex(text);
 }
 
 std::string source_digest(const PushedContent& pushed) {
-    return hashing::hex_digest(hashing::Algorithm::kSha256, pushed.attributes);
+    return sha256_hex(pushed.attributes);
 }
 
 /// Drops the pieces that are not, or are probably not, those of the content that is pushed this time.

@@ -9,8 +9,8 @@
 #include "client/content/verified_note.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/receive/update/tree_comparison.hpp"
+#include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/draft.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -86,7 +86,7 @@ std::string ExistingVersion::digest_of(const Group& group, std::string_view hash
                                                   stamp.changed_ns};
         facts.append(reinterpret_cast<const char*>(numbers.data()), sizeof numbers);
     }
-    return hashing::hex_digest(hashing::Algorithm::kSha256, facts);
+    return sha256_hex(facts);
 }
 
 void ExistingVersion::compare(const std::string& manifest_bytes, const PresentEntries& present,

@@ -11,10 +11,10 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/private_directory.hpp"
 #include "client/receive/update/directories.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/rename.hpp"
-#include "hashing/hex_digest.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -69,8 +69,7 @@ std::uint64_t delete_disposable(const fs::path& root, const std::string& path, c
 }  // namespace
 
 fs::path push_record_of(const Place& place) {
-    const std::string hash =
-        hashing::hex_digest(hashing::Algorithm::kSha256, place.fill ? place.name + "/" : place.name);
+    const std::string hash = sha256_hex(place.fill ? place.name + "/" : place.name);
     return place.directory / fmt::format("{}{:.16}", manifest::kPushRecordPrefix, hash);
 }
 

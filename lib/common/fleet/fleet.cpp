@@ -9,6 +9,7 @@
 #include <array>
 #include <utility>
 
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/secret_text.hpp"
 #include "common/text/base64.hpp"
@@ -113,13 +114,6 @@ std::string new_secret() {
 
 std::string new_announce_key() {
     return random_hex().substr(0, kKeyLength);
-}
-
-std::string sha256_hex(std::string_view text) {
-    Block digest{};
-    const bool succeeded =
-        EVP_Digest(text.data(), text.size(), digest.data(), nullptr, EVP_sha256(), nullptr) == 1;
-    return hex(bytes_of(digest, succeeded));
 }
 
 }  // namespace shoal::fleet

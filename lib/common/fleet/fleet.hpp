@@ -58,6 +58,5 @@ Authorization parse_authorization(std::string_view header);
 /// These two throw Error (kFailed) if the system has no randomness.
 std::string new_secret();
 std::string new_announce_key();
-std::string sha256_hex(std::string_view text);
 
 }  // namespace shoal::fleet

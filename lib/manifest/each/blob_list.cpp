@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "hashing/hex_digest.hpp"
+#include "common/base/digest.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/path_rules.hpp"
 
@@ -114,8 +114,7 @@ class Finder {
             all = fmt::format("{}-{}-{}{}", blob.size, blob.modified, walk.files.front().inode,
                               blob.executable && options_.executable ? "-x" : "");
         }
-        if (newest < now_ - kClockStep)
-            blob.stamp = walk.single_file ? all : hashing::hex_digest(hashing::Algorithm::kSha1, all);
+        if (newest < now_ - kClockStep) blob.stamp = walk.single_file ? all : sha1_hex(all);
         if (inspect_) inspect_(std::move(walk));
         return true;
     }

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/digest.hpp"
 #include "common/text/bencode_writer.hpp"
 #include "common/text/text.hpp"
-#include "hashing/hex_digest.hpp"
 
 namespace shoal::each {
 namespace {
@@ -83,7 +83,7 @@ std::string settings_of(const manifest::CreateOptions& options) {
     out.integer(static_cast<int>(options.symlinks));
     if (options.whole_tree) out.string("whole tree");  // absent otherwise, so that older records stay valid
     out.end();
-    return hashing::hex_digest(hashing::Algorithm::kSha1, all);
+    return sha1_hex(all);
 }
 
 }  // namespace shoal::each
