@@ -28,6 +28,7 @@
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/net/url.hpp"
+#include "common/posix/machine_name.hpp"
 #include "common/posix/poller.hpp"
 #include "common/posix/reload_signal.hpp"
 #include "common/posix/service_notifier.hpp"
@@ -48,11 +49,6 @@ constexpr std::chrono::seconds kFetchLimit{30};  // for a torrent that is added 
 
 std::int64_t system_seconds() {
     return static_cast<std::int64_t>(std::time(nullptr));
-}
-
-std::string host_name() {
-    std::array<char, HOST_NAME_MAX + 1> name{};
-    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "unknown";
 }
 
 /// 0 to 1, another one each time and on each machine.
@@ -131,7 +127,7 @@ class Daemon::Parts {
           store_(options_.state_folder, kLockPatience),
           swarm_(client::open_swarm(options_.profile)),
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
-          channels_(engine_, *swarm_, options_.state_folder, host_name(), random_share, options_.fleet),
+          channels_(engine_, *swarm_, options_.state_folder, machine_name(), random_share, options_.fleet),
           mirror_(open_mirror()),
           control_(options_.control, loop_, engine_, channels_, mirror_.get(), audits_,
                    std::bind_front(read_source, options_.fleet), [this] { return metrics(); }) {
@@ -370,7 +366,7 @@ class Daemon::Parts {
     ChannelFollowers channels_;
     DaemonCounters counters_;
     std::unique_ptr<mirror::Mirror> mirror_;  ///< may be null
-    Audits audits_{std::bind_front(&Parts::audit_items, this), std::hash<std::string>()(host_name())};
+    Audits audits_{std::bind_front(&Parts::audit_items, this), std::hash<std::string>()(machine_name())};
     ControlServer control_;
     int ticks_ = 0;
     bool more_to_join_ = false;

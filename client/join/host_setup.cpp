@@ -18,6 +18,7 @@
 #include "client/remote/torrent_calls.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "common/posix/machine_name.hpp"
 #include "common/posix/user_directories.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"

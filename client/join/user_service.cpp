@@ -1,7 +1,6 @@
 #include "client/join/user_service.hpp"
 
 #include <fcntl.h>
-#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,6 +15,7 @@
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
+#include "common/posix/machine_name.hpp"
 #include "common/posix/run_program.hpp"
 #include "common/posix/user_directories.hpp"
 #include "common/text/text.hpp"
@@ -54,12 +54,6 @@ std::string user_name() {
 }
 
 }  // namespace
-
-std::string machine_name() {
-    utsname system{};
-    ::uname(&system);
-    return system.nodename;
-}
 
 bool succeeds(std::vector<std::string> command) try {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);

@@ -46,6 +46,4 @@ class UserService {
     std::filesystem::path state_;
 };
 
-std::string machine_name();
-
 }  // namespace shoal::client::join

@@ -8,10 +8,10 @@
 #include <cerrno>
 #include <exception>
 
-#include "client/node/directory_names.hpp"
 #include "client/node/hosts_file.hpp"
 #include "client/node/later_directories.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/text/url_secrets.hpp"
 
 namespace shoal::node {
@@ -98,7 +98,7 @@ void require_same_access(const fs::path& directory, const std::string& text, con
 
 /// Throws Error (kUsage) if the mirror must not serve this registry.
 HostsEntry merged_entry(const fs::path& registry, const HostsEntry& original, const LocalMirror& mirror) {
-    HostsEntry merged = with_mirror(original, mirror.url, names_in(registry));
+    HostsEntry merged = with_mirror(original, mirror.url, list_if_directory(registry));
     if (merged != original) require_same_access(registry, merged.text.value_or(""), mirror);
     return merged;
 }
@@ -133,7 +133,7 @@ std::vector<std::string> add_mirror(const fs::path& directory, const std::vector
     const auto note = [&](const std::string& name, const std::string& why) {
         if (!why.empty()) notes.push_back(fmt::format("{} is not mirrored: {}", name, why));
     };
-    for (const std::string& name : names_in(directory))
+    for (const std::string& name : list_if_directory(directory))
         if (name != kAllRegistries && !is_registry_link(directory / name))
             note(name, extend_entry(directory / name, mirror));
 
@@ -157,7 +157,7 @@ std::vector<std::string> add_mirror(const fs::path& directory, const std::vector
 
 void remove_mirror(const fs::path& directory) {
     std::exception_ptr first_failure;
-    for (const std::string& name : names_in(directory)) {
+    for (const std::string& name : list_if_directory(directory)) {
         try {
             restore_entry(directory / name);
         } catch (const std::exception&) {

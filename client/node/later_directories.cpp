@@ -3,9 +3,9 @@
 #include <set>
 #include <system_error>
 
-#include "client/node/directory_names.hpp"
 #include "client/node/hosts_file.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/list_directory.hpp"
 
 namespace shoal::node {
 namespace {
@@ -23,10 +23,10 @@ fs::path target_of_link(const fs::path& path) {
 }
 
 void remove_other_links(const fs::path& directory, const RegistryLinks& kept) {
-    for (const std::string& name : names_in(directory))
+    for (const std::string& name : list_if_directory(directory))
         if (is_registry_link(directory / name) && name != kLinkDirectory && !kept.contains(name))
             fs::remove(directory / name);
-    for (const std::string& name : names_in(directory / kLinkDirectory))
+    for (const std::string& name : list_if_directory(directory / kLinkDirectory))
         if (!kept.contains(name)) fs::remove(directory / kLinkDirectory / name);
     if (kept.empty() && fs::exists(directory / kLinkDirectory)) fs::remove(directory / kLinkDirectory);
 }
@@ -39,7 +39,7 @@ bool is_registry_link(const fs::path& entry) {
 
 RegistryLinks hidden_registries(const fs::path& directory, const std::vector<fs::path>& later) {
     std::set<std::string> found;
-    for (const std::string& name : names_in(directory))
+    for (const std::string& name : list_if_directory(directory))
         if (!is_registry_link(directory / name)) found.insert(registry_of_directory(name));
     RegistryLinks links;
     for (const fs::path& other : later) {
@@ -47,7 +47,7 @@ RegistryLinks hidden_registries(const fs::path& directory, const std::vector<fs:
             throw Error(ExitCode::kUsage, other.string(),
                         "config_path lists this directory, but the agent cannot see it",
                         "add it to the chart's containerd.otherHostsDirs");
-        for (const std::string& name : names_in(other)) {
+        for (const std::string& name : list_if_directory(other)) {
             if (name == kAllRegistries)
                 throw Error(ExitCode::kUsage, other.string(), "this directory has a _default too");
             if (!fs::is_regular_file(other / name) && !found.contains(registry_of_directory(name)))

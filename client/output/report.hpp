@@ -8,10 +8,10 @@
 #include <string>
 #include <string_view>
 
-#include "client/output/work_meter.hpp"
 #include "client/receive/download/get_queue.hpp"
 #include "client/receive/download/progress_sum.hpp"
 #include "common/base/error.hpp"
+#include "common/base/work_meter.hpp"
 #include "common/posix/live_lines.hpp"
 
 namespace shoal::client {

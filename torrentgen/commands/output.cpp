@@ -120,7 +120,7 @@ bool HashingProgress::operator()(const manifest::CreateProgress& progress, const
     const auto now = std::chrono::steady_clock::now();
     if (now - drawn_ < kDrawEvery) return true;
     drawn_ = now;
-    rate_.add(now, progress.bytes_done);
+    rate_.update(progress.bytes_done, progress.bytes_total, now);
     if (progress.bytes_total == 0 && items.empty()) {
         line_.draw(fmt::format("{} read  {}", format_size(progress.bytes_done), format_rate(rate_.rate())));
         return true;
@@ -132,7 +132,7 @@ bool HashingProgress::operator()(const manifest::CreateProgress& progress, const
         fmt::format("{} {:3.0f}%  {}{} of {}  {}", progress_bar(fraction, kBarWidth), fraction * 100,
                     items.empty() ? "" : items + "  ", format_size(progress.bytes_done),
                     format_size(progress.bytes_total), format_rate(rate_.rate()));
-    if (const auto left = rate_.time_left(progress.bytes_total - progress.bytes_done)) {
+    if (const auto left = rate_.time_left()) {
         text += fmt::format("  {} left", format_duration(*left));
     }
     line_.draw(text);

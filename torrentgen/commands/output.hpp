@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "common/base/rate_meter.hpp"
+#include "common/base/work_meter.hpp"
 #include "common/posix/live_lines.hpp"
 #include "common/posix/stop_signal.hpp"
 #include "common/text/printable.hpp"
@@ -67,7 +67,7 @@ class HashingProgress {
   private:
     StopSignal stop_;
     LiveLines line_;
-    RateMeter rate_;
+    WorkMeter rate_;
     std::chrono::steady_clock::time_point drawn_{};
 };
 

@@ -1,7 +1,6 @@
 #include "client/channels/publish/publisher.hpp"
 
 #include <pwd.h>
-#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <fmt/format.h>
@@ -16,6 +15,7 @@
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/machine_name.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/parse_json.hpp"
 
@@ -23,14 +23,12 @@ namespace shoal::client {
 namespace {
 
 std::string user_and_machine() {
-    utsname machine{};
-    ::uname(&machine);
     passwd entry{};
     passwd* user = nullptr;
     std::array<char, 4096> buffer{};
     ::getpwuid_r(::geteuid(), &entry, buffer.data(), buffer.size(), &user);
     return fmt::format("{}@{}", user != nullptr ? user->pw_name : std::to_string(::geteuid()),
-                       std::data(machine.nodename));
+                       machine_name());
 }
 
 }  // namespace

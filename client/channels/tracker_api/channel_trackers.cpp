@@ -1,7 +1,6 @@
 #include "client/channels/tracker_api/channel_trackers.hpp"
 
 #include <fmt/format.h>
-#include <sys/utsname.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -10,6 +9,7 @@
 
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/machine_name.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
@@ -229,9 +229,7 @@ std::size_t ChannelTrackers::remove() const {
 
 void ChannelTrackers::report_watcher(std::string_view problem, bool stopped) const {
     constexpr std::size_t kProblemBytes = 490;  // Trackers take 500, and a character that is cut is replaced.
-    utsname machine{};
-    ::uname(&machine);
-    const nlohmann::json report{{"name", printable(std::data(machine.nodename))},
+    const nlohmann::json report{{"name", printable(machine_name())},
                                 {"problem", printable(problem).substr(0, kProblemBytes)},
                                 {"stopped", stopped},
                                 {"interval", kWatcherInterval.count()}};

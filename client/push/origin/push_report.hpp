@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "client/content/content_facts.hpp"
-#include "client/output/work_meter.hpp"
 #include "client/push/origin/host_status.hpp"
 #include "client/swarm/card_use.hpp"
 #include "common/base/rate_meter.hpp"
+#include "common/base/work_meter.hpp"
 #include "common/posix/live_lines.hpp"
 
 namespace shoal::client::push {

@@ -11,6 +11,11 @@ namespace shoal {
 /// Throws Error (kFileSystem).
 std::vector<std::string> list_directory(const std::filesystem::path& directory);
 
+/// The same, but a path that is no directory has no names.
+inline std::vector<std::string> list_if_directory(const std::filesystem::path& path) {
+    return std::filesystem::is_directory(path) ? list_directory(path) : std::vector<std::string>();
+}
+
 /// A directory that is missing or cannot be read has no names.
 std::vector<std::string> names_in(const std::filesystem::path& directory);
 

@@ -7,7 +7,7 @@
 
 #include "common/base/rate_meter.hpp"
 
-namespace shoal::client {
+namespace shoal {
 
 /// Estimates the time left for hashing or checking. Another total, or a step back, begins a new estimate.
 class WorkMeter {
@@ -24,6 +24,7 @@ class WorkMeter {
         next_sample_ = now + kSampleEvery;
     }
 
+    [[nodiscard]] double rate() const { return rate_.rate(); }
     [[nodiscard]] std::optional<std::chrono::milliseconds> time_left() const {
         return rate_.time_left(total_ - std::min(done_, total_));
     }
@@ -35,4 +36,4 @@ class WorkMeter {
     std::uint64_t total_ = 0;
 };
 
-}  // namespace shoal::client
+}  // namespace shoal
