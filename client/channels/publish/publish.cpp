@@ -18,7 +18,6 @@
 #include "client/send/source_mounts.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
-#include "manifest/ceiling.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client {
@@ -214,20 +213,6 @@ void drop_old_releases(const Publisher& publisher, LocalDaemon& daemon, Job& job
     }
 }
 
-/// Fails before the content is hashed if a tracker would refuse its manifest.
-void require_size_accepted(const Publisher& publisher, const manifest::CreateOptions& create,
-                           const manifest::Walk& walk) {
-    try {
-        publisher.trackers().require_size_accepted(manifest::predict_size(create, walk).bytes);
-    } catch (const Error&) {
-        // Content that is published already is only seeded, which needs no token.
-        std::int64_t bytes = 0;
-        for (const manifest::WalkedFile& file : walk.files) bytes += static_cast<std::int64_t>(file.size);
-        const auto current = publisher.current();
-        if (!current || !current->said.release || current->said.release->release.size != bytes) throw;
-    }
-}
-
 }  // namespace
 
 manifest::CreateOptions release_options(const Publisher& publisher, const PublishOptions& options) {
@@ -278,15 +263,13 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
     manifest::Walk listed = list_checked(prepare);
     const auto current = publisher.current_without_warnings();
-    prepare.create.piece_size = release_piece_size(listed, current ? current->manifest : "");
-    keep_recorded_piece_size(prepare.create, listed, record);
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
         if (!current || current->manifest.empty()) return nullptr;
         return &(parsed = manifest::parse_manifest(current->manifest, "the current release"));
     };
     SourceMounts mounts(create, {publisher.files().mounts(), false, last_release, job.warn()});
     if (!copy && !listed.single_file) mounts.require_present();
-    require_size_accepted(publisher, prepare.create, listed);
+    choose_layout(publisher, current, {}, listed, record, prepare.create);
     // The hard links of an interrupted run have changed the ctimes of a copy, whose files are never
     // rewritten.
     for (manifest::WalkedFile& file : listed.files)

@@ -7,6 +7,7 @@
 
 #include "channel/release_manifest.hpp"
 #include "common/text/hex.hpp"
+#include "manifest/ceiling.hpp"
 #include "manifest/piece_size.hpp"
 
 namespace shoal::client {
@@ -65,6 +66,33 @@ std::string manifest_if_same(const channel::Release& release, const std::string&
     return {};
 }
 
+/// Version 0.4.0 gave all content pieces of the default size. If the record has all hashes for that size,
+/// this restores it, so that unchanged content is not read again.
+void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
+                              SourceRecord& record) {
+    if (create.piece_size == manifest::kDefaultPieceSize || record.hashes().groups.empty()) return;
+    manifest::CreateOptions earlier = create;
+    earlier.piece_size = manifest::kDefaultPieceSize;
+    manifest::Walk walk = content;
+    record.validate_versions(walk);
+    manifest::mark_cached(earlier, walk, record.hashes());
+    if (std::ranges::all_of(walk.files, [](const auto& file) { return file.cached || file.size == 0; }))
+        create = std::move(earlier);
+}
+
+void require_size_accepted(const Publisher& publisher, const manifest::CreateOptions& create,
+                           const manifest::Walk& walk) {
+    try {
+        publisher.trackers().require_size_accepted(manifest::predict_size(create, walk).bytes);
+    } catch (const Error&) {
+        // Content that is published already is only seeded, which needs no token.
+        std::int64_t bytes = 0;
+        for (const manifest::WalkedFile& file : walk.files) bytes += static_cast<std::int64_t>(file.size);
+        const auto current = publisher.current();
+        if (!current || !current->said.release || current->said.release->release.size != bytes) throw;
+    }
+}
+
 }  // namespace
 
 std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest) {
@@ -79,16 +107,13 @@ std::uint32_t release_piece_size(const manifest::Walk& content, const std::strin
     }
 }
 
-void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
-                              SourceRecord& record) {
-    if (create.piece_size == manifest::kDefaultPieceSize || record.hashes().groups.empty()) return;
-    manifest::CreateOptions earlier = create;
-    earlier.piece_size = manifest::kDefaultPieceSize;
-    manifest::Walk walk = content;
-    record.validate_versions(walk);
-    manifest::mark_cached(earlier, walk, record.hashes());
-    if (std::ranges::all_of(walk.files, [](const auto& file) { return file.cached || file.size == 0; }))
-        create = std::move(earlier);
+void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>& current,
+                   const std::string& last_manifest, const manifest::Walk& content, SourceRecord& record,
+                   manifest::CreateOptions& create) {
+    const bool at_trackers = current && !current->manifest.empty();
+    create.piece_size = release_piece_size(content, at_trackers ? current->manifest : last_manifest);
+    if (last_manifest.empty()) keep_recorded_piece_size(create, content, record);
+    require_size_accepted(publisher, create, content);
 }
 
 Seed seed_to_publish(const Publisher& publisher, const std::optional<CurrentHead>& current,

@@ -13,10 +13,12 @@ namespace shoal::client {
 /// @param last_manifest  of the channel's last release; empty: unknown
 std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest);
 
-/// Version 0.4.0 gave all content pieces of the default size. If the record has all hashes for that size,
-/// this restores it, so that unchanged content is not read again.
-void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
-                              SourceRecord& record);
+/// Sets the piece size of the next release in `create`. Throws Error if a tracker would refuse its manifest,
+/// so that the content is not hashed in vain.
+/// @param last_manifest  of the release that this process published last; empty before its first
+void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>& current,
+                   const std::string& last_manifest, const manifest::Walk& content, SourceRecord& record,
+                   manifest::CreateOptions& create);
 
 /// Returns the prepared content. It has the manifest of the channel's last release if that has the same
 /// content in another layout, as earlier versions created it. Throws Error.
