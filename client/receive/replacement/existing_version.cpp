@@ -11,6 +11,7 @@
 #include "client/receive/update/tree_comparison.hpp"
 #include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
+#include "hashing/algorithm.hpp"
 #include "manifest/draft.hpp"
 #include "manifest/path_rules.hpp"
 
