@@ -76,10 +76,22 @@ std::size_t HashQueue::side_by_side() const {
 
 std::vector<HashJob> HashQueue::take() {
     Lock lock(mutex_);
-    while (!stopping_ && jobs_.empty()) changed_.wait(lock);
+    while (!stopping_ && jobs_.size() < kBatchPieces) {
+        if (jobs_.empty())
+            changed_.wait(lock);
+        else if (jobs_.front().in_order || Clock::now() >= next_batch_)
+            break;
+        else
+            changed_.wait_until(lock, Clock::time_point(next_batch_));
+    }
     if (stopping_) return {};
     const std::size_t count = side_by_side();
     const std::int64_t v1_bytes = jobs_.front().v1_bytes;
+    if (!jobs_.front().in_order && kernels_.rate(kBatchPieces) >= 2 * kernels_.rate(1)) {
+        const std::chrono::duration<double> singly(static_cast<double>(v1_bytes) * kBatchPieces /
+                                                   kernels_.rate(1));
+        next_batch_ = Clock::now() + std::chrono::duration_cast<Clock::duration>(singly);
+    }
     std::vector<HashJob> taken;
     for (auto job = jobs_.begin(); taken.size() < count;) {
         if (job->v1_bytes != v1_bytes) {

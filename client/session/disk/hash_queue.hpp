@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <deque>
 #include <functional>
 #include <thread>
@@ -17,9 +18,9 @@ namespace shoal::client::disk {
 
 /// Threads that hash pieces. They start with the first piece.
 ///
-/// A piece never waits for others: at each hop of a fan-out the next one would wait with it. Sixteen side by
-/// side cost little more than one, and they come by themselves where a thread is behind: it takes at once
-/// what has come meanwhile.
+/// Without SHA instructions, several pieces side by side cost as much as one. While pieces arrive about as
+/// fast as they can be hashed singly, they therefore wait for a batch of kBatchPieces. At lower rates none
+/// waits, because the next host would wait with it.
 class HashQueue {
   public:
     using Finished = std::function<void(std::vector<HashJob>)>;
@@ -37,6 +38,10 @@ class HashQueue {
     std::vector<HashJob> cancel(const Storage* storage);
 
   private:
+    using Clock = std::chrono::steady_clock;
+    /// More would not stay in the SegmentCache.
+    static constexpr std::size_t kBatchPieces = 4;
+
     void run();
     /// Jobs for hash_side_by_side; empty: the end.
     std::vector<HashJob> take();
@@ -50,6 +55,7 @@ class HashQueue {
     Mutex mutex_;
     Condition changed_;
     std::deque<HashJob> jobs_ SHOAL_GUARDED_BY(mutex_);
+    Clock::time_point next_batch_ SHOAL_GUARDED_BY(mutex_){};  ///< an incomplete batch waits until then
     bool stopping_ SHOAL_GUARDED_BY(mutex_) = false;
     std::vector<std::thread> threads_ SHOAL_GUARDED_BY(mutex_);
 };
