@@ -1,8 +1,8 @@
 // Compiled with -mavx2; called only where the processor has it.
 #include "hashing/vector_sha.hpp"
 #include "hashing/vector_sha512.hpp"
-#include "hashing/x86_kernels.hpp"
 #include "hashing/words8.hpp"
+#include "hashing/x86_kernels.hpp"
 
 namespace shoal::hashing {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "hashing/vector_sha.hpp"
 #include "hashing/vector_sha512.hpp"
-#include "hashing/x86_kernels.hpp"
 #include "hashing/words8.hpp"
+#include "hashing/x86_kernels.hpp"
 
 namespace shoal::hashing {
 namespace {
@@ -71,7 +71,7 @@ void compress_sha1_avx512(std::uint32_t* states, const std::byte* const* data, s
 }
 
 void compress_sha1_avx512vl(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {
-sha1_compress<Words8<true>>(states, data, blocks);
+    sha1_compress<Words8<true>>(states, data, blocks);
 }
 
 void compress_sha256_avx512(std::uint32_t* states, const std::byte* const* data, std::size_t blocks) {

@@ -35,8 +35,9 @@ std::optional<Group> HashJob::take(const std::function<std::size_t(std::size_t)>
     const auto full = static_cast<std::size_t>(end / options_.piece_size);
     if (next_ >= full && end < content_.size()) return std::nullopt;
     const std::size_t left = next_ < full ? full - next_ : 1;
-    std::size_t fair = std::min<std::size_t>((left + threads_ - 1) / threads_,
-                                             pieces_in_memory(options_.piece_size, threads_));
+    // Smaller groups near the end would leave lanes empty, and take as long as full ones.
+    share_ = std::max(share_, (left + threads_ - 1) / threads_);
+    std::size_t fair = std::min<std::size_t>({share_, left, pieces_in_memory(options_.piece_size, threads_)});
     for (std::size_t count = 1; count < std::min<std::size_t>(fair, kMaxLanes); ++count)
         if (is_skipped(next_ + count)) fair = count;
     const Group group{next_, static_cast<unsigned>(std::clamp<std::size_t>(wanted(fair), 1, fair))};

@@ -29,7 +29,7 @@ class HashJob {
 
     /// The next pieces. The last one goes alone where it is shorter. Nothing once all are taken or the job
     /// stops.
-    /// @param wanted  how many to take of so many: near the end fewer, so that every thread gets some
+    /// @param wanted  how many to take of so many, which are at most one thread's share
     std::optional<Group> take(const std::function<std::size_t(std::size_t)>& wanted, std::uint64_t end);
 
     [[nodiscard]] bool is_skipped(std::size_t piece) const {
@@ -75,6 +75,7 @@ class HashJob {
     Mutex mutex_;
     Condition thread_ended_;
     Condition piece_taken_;
+    std::size_t share_ SHOAL_GUARDED_BY(mutex_) = 1;  ///< the pieces for each thread
     std::size_t next_ SHOAL_GUARDED_BY(mutex_) = 0;
     unsigned threads_done_ SHOAL_GUARDED_BY(mutex_) = 0;
     std::exception_ptr error_ SHOAL_GUARDED_BY(mutex_);

@@ -40,17 +40,20 @@ KernelChoice measure_all(Algorithm algorithm) {
 }
 
 double rate_for(const KernelChoice::Measured& measured, std::size_t messages) {
-const std::size_t used = std::min<std::size_t>(messages, measured.kernel.lanes);
-return measured.bytes_per_second * static_cast<double>(used) / measured.kernel.lanes;
+    const std::size_t used = std::min<std::size_t>(messages, measured.kernel.lanes);
+    return measured.bytes_per_second * static_cast<double>(used) / measured.kernel.lanes;
 }
 
 }  // namespace
 
 const KernelChoice::Measured& KernelChoice::fastest(std::size_t messages) const {
-return *std::ranges::max_element(kernels_, {}, [&](const Measured& one) { return rate_for(one, messages); });
+    return *std::ranges::max_element(kernels_, {},
+                                     [&](const Measured& one) { return rate_for(one, messages); });
 }
 
-double KernelChoice::rate(std::size_t messages) const { return rate_for(fastest(messages), messages); }
+double KernelChoice::rate(std::size_t messages) const {
+    return rate_for(fastest(messages), messages);
+}
 
 const KernelChoice& KernelChoice::measured(Algorithm algorithm) {
     if (algorithm == Algorithm::kSha1) {

@@ -21,8 +21,8 @@ class KernelChoice {
 
     /// The fastest for `messages` of one length, each at least one.
     [[nodiscard]] const LaneKernel& best(std::size_t messages) const { return fastest(messages).kernel; }
-/// That kernel's bytes per second, for all of the messages together.
-[[nodiscard]] double rate(std::size_t messages) const;
+    /// That kernel's bytes per second, for all of the messages together.
+    [[nodiscard]] double rate(std::size_t messages) const;
     [[nodiscard]] std::span<const Measured> kernels() const { return kernels_; }
 
     /// Runs every usable kernel of this algorithm for 0.15 ms, once per process. Whether AVX-512, AVX2 or the
@@ -30,7 +30,7 @@ class KernelChoice {
     static const KernelChoice& measured(Algorithm algorithm);
 
   private:
-[[nodiscard]] const Measured& fastest(std::size_t messages) const;
+    [[nodiscard]] const Measured& fastest(std::size_t messages) const;
 
     std::vector<Measured> kernels_;
 };

@@ -53,7 +53,8 @@ bool has_sha_instructions() {
 }
 
 bool has_avx512() {
-return __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw") && __builtin_cpu_supports("avx512vl");
+    return __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("avx512bw") &&
+           __builtin_cpu_supports("avx512vl");
 }
 #endif
 
@@ -71,8 +72,8 @@ std::vector<LaneKernel> detect(Algorithm algorithm) {
         kernels.push_back({"avx2", algorithm, kAvx2Lanes, sha1 ? compress_sha1_avx2 : compress_sha256_avx2});
     }
     if (has_avx512()) {
-// More execution units take the shorter vectors, so a few pieces are done sooner.
-if (sha1) kernels.push_back({"avx512", algorithm, kAvx2Lanes, compress_sha1_avx512vl});
+        // More execution units take the shorter vectors, so a few pieces are done sooner.
+        if (sha1) kernels.push_back({"avx512", algorithm, kAvx2Lanes, compress_sha1_avx512vl});
         kernels.push_back(
             {"avx512", algorithm, kAvx512Lanes, sha1 ? compress_sha1_avx512 : compress_sha256_avx512});
     }
@@ -101,8 +102,7 @@ const LaneKernel& portable_kernel(Algorithm algorithm) {
 
 std::optional<Sha512Kernel> sha512_kernel() {
 #ifdef SHOAL_X86_KERNELS
-    if (has_avx512())
-        return Sha512Kernel{kAvx512Lanes / 2, compress_sha512_avx512};
+    if (has_avx512()) return Sha512Kernel{kAvx512Lanes / 2, compress_sha512_avx512};
     if (__builtin_cpu_supports("avx2")) return Sha512Kernel{kAvx2Lanes / 2, compress_sha512_avx2};
 #endif
     return std::nullopt;

@@ -30,7 +30,7 @@ struct Words8 {
     friend SHOAL_INLINE Words8 operator^(Words8 x, Words8 y) { return {_mm256_xor_si256(x.v, y.v)}; }
     template <int N>
     SHOAL_INLINE Words8 rotate_left() const {
-if constexpr (kAvx512) return {_mm256_rol_epi32(v, N)};
+        if constexpr (kAvx512) return {_mm256_rol_epi32(v, N)};
         // An addition runs on more ports than a shift.
         const __m256i left = N == 1 ? _mm256_add_epi32(v, v) : _mm256_slli_epi32(v, N);
         return {_mm256_or_si256(left, _mm256_srli_epi32(v, 32 - N))};
@@ -40,16 +40,18 @@ if constexpr (kAvx512) return {_mm256_rol_epi32(v, N)};
         return {_mm256_srli_epi32(v, N)};
     }
     static SHOAL_INLINE Words8 choose(Words8 x, Words8 y, Words8 z) {
-if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kChooseTable)};
+        if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kChooseTable)};
         return {_mm256_xor_si256(z.v, _mm256_and_si256(x.v, _mm256_xor_si256(y.v, z.v)))};
     }
     static SHOAL_INLINE Words8 majority(Words8 x, Words8 y, Words8 z) {
-if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kMajorityTable)};
+        if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kMajorityTable)};
         return {
             _mm256_or_si256(_mm256_and_si256(x.v, y.v), _mm256_and_si256(z.v, _mm256_or_si256(x.v, y.v)))};
     }
     static SHOAL_INLINE Words8 xor3(Words8 x, Words8 y, Words8 z) {
-if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kXorTable)}; return x ^ y ^ z; }
+        if constexpr (kAvx512) return {_mm256_ternarylogic_epi32(x.v, y.v, z.v, kXorTable)};
+        return x ^ y ^ z;
+    }
 
     /// Words 0 to 7 of eight lanes, or 8 to 15 where `data` is 32 bytes further on.
     static SHOAL_INLINE void load_half(Words8* words, const std::byte* const* data, std::size_t offset) {
