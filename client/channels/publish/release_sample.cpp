@@ -36,7 +36,8 @@ void save_release_sample(const std::filesystem::path& file, const manifest::Mani
 bool is_all_new(const hashing::Content& changed, const channel::Release* current,
                 const std::filesystem::path& file) {
     if (changed.size() < kMinSampledBytes) return false;
-    if (current == nullptr) return true;
+    // Too little could be reused to pay for the chunk ids.
+    if (current == nullptr || static_cast<std::uint64_t>(current->size) < changed.size() / 64) return true;
     // A smaller part of the release may lie between two windows of its sample.
     if (changed.size() < static_cast<std::uint64_t>(current->size) / 2) return false;
     chunks::Sample sample;

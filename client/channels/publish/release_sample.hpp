@@ -15,7 +15,8 @@ namespace shoal::client {
 void save_release_sample(const std::filesystem::path& file, const manifest::Manifest& manifest,
                          const std::filesystem::path& root);
 
-/// Returns whether `changed` is large and known to share nothing with the release that the followers have.
+/// Returns whether `changed` is large and known to share almost nothing with the release that the followers
+/// have.
 /// @param current  null if the channel has no release yet
 bool is_all_new(const hashing::Content& changed, const channel::Release* current,
                 const std::filesystem::path& file);
