@@ -19,7 +19,8 @@ void WantedPieces::received(PieceIndex piece, std::uint32_t start) {
     if (blocks.empty()) blocks.resize((layout_.size_of(piece) + kBlock - 1) / kBlock);
     const std::size_t block = start / kBlock;
     if (block < blocks.size()) blocks[block] = true;
-    if (!std::all_of(blocks.begin(), blocks.end(), [](bool came) { return came; })) return;
+    // Blocks mostly arrive in order, so the search ends at its first step.
+    if (!std::all_of(blocks.rbegin(), blocks.rend(), [](bool came) { return came; })) return;
     set_here(piece, true);
     unchecked_[piece] = 0;
 }
