@@ -28,6 +28,16 @@ namespace shoal::client {
 
 /// The libtorrent sessions of a process, with their plugins: the main one, which has all torrents, and with
 /// several network threads the additional ones for stripes.
+///
+/// libtorrent calls plugins in the order in which they were added, and each can hide a message from the later
+/// ones. These orders matter, and plugin_order_test.cpp checks them:
+///
+/// 1. CheckedPeer (membership) is first, so that no other plugin sees an outsider.
+/// 2. MetadataSender precedes libtorrent's metadata exchange, which allocates the size that a peer names.
+/// 3. StreamedPeer precedes the other plugins of FanOut, which must not count the requests that it rejects.
+/// 4. LeecherPeer precedes ZonePeer, from which it hides the first HAVE_ALL of a rationing origin.
+/// 5. PossibleSupplier precedes PlainDial, which would dial a wrong guess a second time.
+/// 6. The torrent plugin DialNow precedes FastPaths, which dials through it.
 class Sessions {
   public:
     /// @param refused  see UtpRefusal

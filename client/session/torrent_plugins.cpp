@@ -44,7 +44,6 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
         session.add_extension([](Torrent, Data) { return std::make_shared<CrossedConnections>(); });
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());
     if (network.short_trips) {
-        // Before PlainHandshake, which would dial a wrong guess a second time.
         session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
             const std::shared_ptr<KnownSupplier> tiny = FirstDial::of(torrent, others);
             return tiny ? tiny : KnownSupplier::of(torrent, others);

@@ -123,7 +123,6 @@ class MetadataLimit : public lt::plugin {
 
 void limit_metadata(lt::session_params& params) {
     const int max_bytes = params.settings.get_int(lt::settings_pack::max_metadata_size);
-    // Plugins see a message in this order, so it goes before libtorrent's own metadata exchange.
     params.extensions.insert(params.extensions.begin(), std::make_shared<MetadataLimit>(max_bytes));
 }
 

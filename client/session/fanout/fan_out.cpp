@@ -155,7 +155,6 @@ FanOut::FanOut(const FanOutOptions& options) : session_(std::make_shared<Session
 FanOut::~FanOut() = default;
 
 void FanOut::attach(lt::session& session) {
-    // First, so that the other plugins do not count the requests that it rejects.
     session.add_extension(
         [link = std::make_shared<policy::FirstCopies::Link>()](
             const lt::torrent_handle& torrent, lt::client_data_t) { return streamed_origin(torrent, link); });

@@ -196,7 +196,6 @@ class MemberCheckPlugin : public lt::plugin {
 }  // namespace
 
 void require_membership(lt::session_params& params, std::shared_ptr<const MemberKeys> keys) {
-    // Plugins see a message in this order, so it goes before libtorrent's own metadata exchange and PEX.
     params.extensions.insert(params.extensions.begin(), std::make_shared<MemberCheckPlugin>(std::move(keys)));
     // Both would tell everyone which info-hashes this host has.
     params.settings.set_bool(lt::settings_pack::enable_dht, false);

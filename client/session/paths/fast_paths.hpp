@@ -16,7 +16,7 @@
 /// "shoal_replaces" tells the peer which connection to close first.
 namespace shoal::client {
 
-/// For the main session, after the plugin that checks membership and after DialNow.
+/// For the main session.
 std::shared_ptr<libtorrent::plugin> fast_paths(const SessionProfile& profile,
                                                std::shared_ptr<const HostCards> cards);
 

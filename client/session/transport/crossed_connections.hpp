@@ -15,7 +15,7 @@ namespace shoal::client {
 /// connection until their reconnect delay has passed. With this plugin, the host with the lower endpoint
 /// closes its outgoing connection first, which is the one that the other host closes too.
 ///
-/// One for each torrent, after the plugin that checks membership.
+/// One for each torrent.
 class CrossedConnections : public libtorrent::torrent_plugin,
                            public std::enable_shared_from_this<CrossedConnections> {
   public:
