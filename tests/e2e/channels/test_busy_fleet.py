@@ -50,6 +50,11 @@ class BusyFleet(TreeCase):
         self.assertTrue(has_ids)
         self.assertLess(downloaded, 4 * MIB)
 
+    def test_weights_get_no_chunk_ids_after_a_release_that_is_too_small_for_a_sample(self):
+        self.start()
+        self.deliver(readme=b"the weights follow")
+        self.assertFalse(self.deliver(weights=os.urandom(33 * MIB))[1])
+
     def test_a_small_change_beside_weights_without_ids_transfers_little(self):
         self.start()
         self.deliver(config=b"1", weights=os.urandom(33 * MIB))
