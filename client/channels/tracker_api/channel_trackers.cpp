@@ -204,7 +204,10 @@ nlohmann::json ChannelTrackers::all_channels() const {
                 by_name.emplace(one.at("name").get<std::string>(), one);
         });
     });
-    return nlohmann::json::array_t(by_name.begin(), by_name.end());
+    // A newer libstdc++ would subtract the iterators of a range, which throws for those of a JSON object.
+    nlohmann::json all = nlohmann::json::array();
+    for (nlohmann::json& one : by_name) all.push_back(std::move(one));
+    return all;
 }
 
 std::size_t ChannelTrackers::remove() const {
