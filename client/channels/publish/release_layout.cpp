@@ -112,7 +112,8 @@ void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>&
                    manifest::CreateOptions& create) {
     const bool at_trackers = current && !current->manifest.empty();
     create.piece_size = release_piece_size(content, at_trackers ? current->manifest : last_manifest);
-    if (last_manifest.empty()) keep_recorded_piece_size(create, content, record);
+    if (!last_manifest.empty()) return;  // the check uploads about as much as the manifest
+    keep_recorded_piece_size(create, content, record);
     require_size_accepted(publisher, create, content);
 }
 

@@ -13,8 +13,8 @@ namespace shoal::client {
 /// @param last_manifest  of the channel's last release; empty: unknown
 std::uint32_t release_piece_size(const manifest::Walk& content, const std::string& last_manifest);
 
-/// Sets the piece size of the next release in `create`. Throws Error if a tracker would refuse its manifest,
-/// so that the content is not hashed in vain.
+/// Sets the piece size of the next release in `create`. Before the first release of a process, throws Error
+/// if a tracker would refuse its manifest, so that the content is not hashed in vain.
 /// @param last_manifest  of the release that this process published last; empty before its first
 void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>& current,
                    const std::string& last_manifest, const manifest::Walk& content, SourceRecord& record,
