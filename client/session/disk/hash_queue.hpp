@@ -18,9 +18,9 @@ namespace shoal::client::disk {
 
 /// Threads that hash pieces. They start with the first piece.
 ///
-/// Without SHA instructions, several pieces side by side cost as much as one. While pieces arrive about as
-/// fast as they can be hashed singly, they therefore wait for a batch of kBatchPieces. At lower rates none
-/// waits, because the next host would wait with it.
+/// Without SHA instructions, several pieces side by side cost as much as one. A piece therefore waits for a
+/// batch of kBatchPieces, but only until that many could have been hashed singly since the last batch began.
+/// On a slow link none waits, which matters because the next host waits with it.
 class HashQueue {
   public:
     using Finished = std::function<void(std::vector<HashJob>)>;
