@@ -50,8 +50,8 @@ shoal_require(Boost libboost-dev MIN 1.74 VERSION Boost_VERSION_STRING)
 shoal_require(OpenSSL libssl-dev MIN 3.0 VERSION OPENSSL_VERSION)
 
 if(Boost_FOUND AND OpenSSL_FOUND)
-  # Version 2.1 moves and changes the internal headers that client/session/internals uses.
-  shoal_require(LibtorrentRasterbar libtorrent-rasterbar-dev MIN 2.0.8 BELOW 2.1)
+  # Each minor version changes the internal headers that client/session/internals uses.
+  shoal_require(LibtorrentRasterbar libtorrent-rasterbar-dev MIN 2.0.8 BELOW 2.2)
 else()
   list(APPEND SHOAL_MISSING_PACKAGES libtorrent-rasterbar-dev)
 endif()
@@ -112,6 +112,10 @@ endif()
 # some public classes (entry) have another layout then.
 get_target_property(definitions LibtorrentRasterbar::torrent-rasterbar INTERFACE_COMPILE_DEFINITIONS)
 list(FILTER definitions EXCLUDE REGEX TORRENT_USE_ASSERTS)
+# Version 2.1 deprecates functions that have no replacement in 2.0.
+if(LibtorrentRasterbar_VERSION VERSION_GREATER_EQUAL 2.1)
+  target_compile_options(LibtorrentRasterbar::torrent-rasterbar INTERFACE -Wno-deprecated-declarations)
+endif()
 set_target_properties(LibtorrentRasterbar::torrent-rasterbar PROPERTIES
   INTERFACE_COMPILE_DEFINITIONS "${definitions}")
 # Its connections have another layout for clang than for g++, with which distributions build it.

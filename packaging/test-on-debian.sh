@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the README's two commands, examples/quickstart.sh and tests/run.sh, in a newly bootstrapped Debian system. Needs root.
 #   packaging/test-on-debian.sh [--release NAME] [--reuse] [--install | -- COMMAND...]
-# NAME is trixie (Debian 13, the default), bookworm (Debian 12) or forky (Debian testing). The system is kept in build/debian-NAME.
+# NAME is trixie (Debian 13, the default), bookworm (Debian 12), forky (Debian testing) or experimental (testing with libtorrent 2.1). The system is kept in build/debian-NAME.
 # On forky, whose compiler has new warnings, only the unit tests follow the quickstart, and the flags are those of a release archive.
 # --reuse keeps the system and the build of the previous run. COMMAND runs in the copy of this tree instead of the two commands.
 # --install runs the commands of the README's section "Install" and of "Building from source" in docs/install.md instead, in a clone of HEAD.
@@ -38,7 +38,11 @@ timed() {
 }
 
 [ -n "$reuse" ] || rm -rf --one-file-system "$root"
-make_root "$root" "$release" --variant=apt --include=mount
+make_root "$root" "${release/experimental/$archive_suite}" --variant=apt --include=mount
+if [ "$release" = experimental ]; then
+    sed -n "1s/ $archive_suite / experimental /p" "$root/etc/apt/sources.list" >"$root/etc/apt/sources.list.d/experimental.list"
+    printf '%s\n' 'Package: src:libtorrent-rasterbar' 'Pin: release a=experimental' 'Pin-Priority: 990' >"$root/etc/apt/preferences.d/libtorrent"
+fi
 if [ -n "$install" ]; then
     rm -rf "$root/root/shoal"
     git clone --quiet "file://$repo" "$root/root/shoal"
@@ -57,6 +61,13 @@ elif [ "$release" = "$archive_suite" ]; then
     timed cmake --build --preset release --target unit_tests policy_plugin_tests
     timed ctest --preset release -L unit -j "$((2 * $(nproc)))"
     timed build/release/bin/policy_plugin_tests --gtest_brief=1  # the assumptions about libtorrent's internals
+elif [ "$release" = experimental ]; then
+    copy_tree "$root/root/shoal"
+    timed examples/quickstart.sh
+    inside packaging/install-deps.sh --tests
+    inside cmake --preset release -Wno-dev -DSHOAL_WERROR=OFF >/dev/null  # it has the compiler of forky
+    timed cmake --build --preset release
+    timed ctest --preset release -j "$((5 * $(nproc)))"
 else
     copy_tree "$root/root/shoal"
     timed examples/quickstart.sh

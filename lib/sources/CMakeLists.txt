@@ -5,4 +5,4 @@ add_library(shoal_sources STATIC
   s3_source.cpp web_address.cpp)
 target_link_libraries(shoal_sources
   PUBLIC shoal_manifest shoal_hashing shoal_common OpenSSL::Crypto
-  PRIVATE shoal_fetch EXPAT::EXPAT nlohmann_json::nlohmann_json shoal_warnings)
+  PRIVATE shoal_fetch EXPAT::EXPAT LibtorrentRasterbar::torrent-rasterbar nlohmann_json::nlohmann_json shoal_warnings)

@@ -65,14 +65,14 @@ class Build(unittest.TestCase):
         self.assertFalse(tidy.is_affected(unit, {house.ROOT / "torrentgen/main.cpp"}))
 
     def test_an_unsuitable_libtorrent_is_named_with_the_needed_versions(self):
-        for version in ("2.0.5", "2.1.0"):
+        for version in ("2.0.5", "2.2.0"):
             with self.subTest(version):
                 package = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
                 (package / "LibtorrentRasterbarConfig.cmake").touch()
                 (package / "LibtorrentRasterbarConfigVersion.cmake").write_text(f"set(PACKAGE_VERSION {version})\n")
                 _, done = self.configure(f"-DLibtorrentRasterbar_DIR={package}")
                 self.assertEqual(done.returncode, 1)
-                self.assertIn(f"LibtorrentRasterbar: found {version}, needs 2.0.8 or later, but earlier than 2.1\n", done.stderr)
+                self.assertIn(f"LibtorrentRasterbar: found {version}, needs 2.0.8 or later, but earlier than 2.2\n", done.stderr)
                 self.assertNotIn("apt-get install", done.stderr)
 
     def test_missing_libraries_are_named_with_their_packages(self):

@@ -57,8 +57,8 @@ std::vector<lt::tcp::endpoint> lift_bans(const lt::torrent_handle& torrent,
         if (peer->hashfails == 0 || peer->is_i2p_addr) continue;  // it also bans this host's own address
         peer->trust_points = 0;
         const lt::tcp::endpoint endpoint(
-            peer->is_v6_addr ? lt::address(lt::address_v6(static_cast<lt::ipv6_peer*>(peer)->addr))
-                             : lt::address(static_cast<lt::ipv4_peer*>(peer)->addr),
+            peer->is_v6_addr ? lt::address(lt::address_v6(static_cast<lt_private::ipv6_peer*>(peer)->addr))
+                             : lt::address(static_cast<lt_private::ipv4_peer*>(peer)->addr),
             peer->port);
         if (!peer->banned || stays_banned(endpoint)) continue;
         if (peer->connectable) lifted.push_back(endpoint);

@@ -78,6 +78,10 @@ void SslTorrents::set_ssl(const lt::torrent_handle& torrent, bool ssl) {
     if (native->m_ssl_ctx == nullptr)
         native->m_extensions.push_back(std::make_shared<ContextLoan>(native->m_ssl_ctx, context_, spare_));
     native->m_ssl_torrent = ssl;
+#if LIBTORRENT_VERSION_NUM >= 20100
+    // Each tracker would otherwise keep the listening sockets that it chose for the other kind.
+    for (auto& tracker : native->m_trackers) tracker.listen_socket_version = 0;
+#endif
 }
 
 void SslTorrents::expire_handshakes(Clock::time_point now, Clock::duration limit) {

@@ -8,6 +8,7 @@
 #include <libtorrent/session.hpp>
 #include <libtorrent/session_params.hpp>
 #include <libtorrent/settings_pack.hpp>
+#include <libtorrent/version.hpp>
 #include <string>
 #include <vector>
 
@@ -57,69 +58,33 @@ std::vector<std::string> changed_settings(const pack& s) {
 
 /// What a session was before there was a choice of networks, and what every measurement in docs/ was made
 /// with.
-const std::vector<std::string> kFleetSettings{
+const std::vector<std::string> kFleetSettings {
     "dht_bootstrap_nodes=",
-    "tracker_completion_timeout=10",
-    "stop_tracker_timeout=2",
-    "piece_timeout=10",
-    "request_timeout=20",
-    "request_queue_time=1",
-    "max_allowed_in_request_queue=10000",
-    "max_out_request_queue=256",
-    "file_pool_size=500",
-    "max_failcount=10",
-    "min_reconnect_time=5",
-    "peer_connect_timeout=5",
-    "connection_speed=100",
-    "unchoke_interval=3",
-    "optimistic_unchoke_interval=9",
-    "num_want=20",
-    "max_queued_disk_bytes=8388608",
-    "send_buffer_low_watermark=131072",
-    "send_buffer_watermark=524288",
-    "send_buffer_watermark_factor=5",
-    "peer_dscp=0",
-    "min_announce_interval=5",
-    "auto_manage_startup=2",
-    "seeding_piece_quota=4",
-    "dht_announce_interval=30",
-    "unchoke_slots_limit=6",
-    "connections_limit=3000",
-    "mixed_mode_algorithm=0",
-    "listen_queue_size=512",
-    "torrent_connect_boost=100",
-    "alert_queue_size=20000",
-    "max_metadata_size=268435456",
-    "aio_threads=4",
-    "tracker_backoff=100",
-    "peer_turnover=0",
-    "peer_turnover_interval=2147483647",
-    "max_retry_port_bind=20",
-    "alert_mask=1113",
-    "resolver_cache_timeout=5",
-    "send_not_sent_low_watermark=131072",
-    "dht_max_peers_reply=20",
-    "metadata_token_limit=30000000",
-    "allow_multiple_connections_per_ip=1",
-    "use_parole_mode=0",
-    "rate_limit_ip_overhead=0",
-    "announce_to_all_trackers=1",
-    "announce_to_all_tiers=1",
-    "prefer_udp_trackers=0",
-    "enable_outgoing_utp=0",
-    "seeding_outgoing_connections=0",
-    "smooth_connects=0",
-    "apply_ip_filter_to_trackers=0",
-    "enable_upnp=0",
-    "enable_natpmp=0",
-    "enable_lsd=0",
-    "auto_sequential=0",
-    "enable_ip_notifier=0",
-    "dht_prefer_verified_node_ids=0",
-    "dht_restrict_routing_ips=0",
-    "dht_restrict_search_ips=0",
-    "dht_ignore_dark_internet=0",
-    "ssrf_mitigation=0",
+#if LIBTORRENT_VERSION_NUM >= 20100
+        "webtorrent_stun_server=",
+#endif
+        "tracker_completion_timeout=10", "stop_tracker_timeout=2", "piece_timeout=10", "request_timeout=20",
+        "request_queue_time=1", "max_allowed_in_request_queue=10000", "max_out_request_queue=256",
+        "file_pool_size=500", "max_failcount=10", "min_reconnect_time=5", "peer_connect_timeout=5",
+        "connection_speed=100", "unchoke_interval=3", "optimistic_unchoke_interval=9", "num_want=20",
+        "max_queued_disk_bytes=8388608", "send_buffer_low_watermark=131072", "send_buffer_watermark=524288",
+        "send_buffer_watermark_factor=5", "peer_dscp=0", "min_announce_interval=5", "auto_manage_startup=2",
+        "seeding_piece_quota=4", "dht_announce_interval=30", "unchoke_slots_limit=6",
+        "connections_limit=3000", "mixed_mode_algorithm=0", "listen_queue_size=512",
+        "torrent_connect_boost=100", "alert_queue_size=20000", "max_metadata_size=268435456", "aio_threads=4",
+        "tracker_backoff=100", "peer_turnover=0", "peer_turnover_interval=2147483647",
+        "max_retry_port_bind=20", "alert_mask=1113", "resolver_cache_timeout=5",
+        "send_not_sent_low_watermark=131072", "dht_max_peers_reply=20", "metadata_token_limit=30000000",
+#if LIBTORRENT_VERSION_NUM >= 20100
+        "max_webtorrent_offers=0",
+#endif
+        "allow_multiple_connections_per_ip=1", "use_parole_mode=0", "rate_limit_ip_overhead=0",
+        "announce_to_all_trackers=1", "announce_to_all_tiers=1", "prefer_udp_trackers=0",
+        "enable_outgoing_utp=0", "seeding_outgoing_connections=0", "smooth_connects=0",
+        "apply_ip_filter_to_trackers=0", "enable_upnp=0", "enable_natpmp=0", "enable_lsd=0",
+        "auto_sequential=0", "enable_ip_notifier=0", "dht_prefer_verified_node_ids=0",
+        "dht_restrict_routing_ips=0", "dht_restrict_search_ips=0", "dht_ignore_dark_internet=0",
+        "ssrf_mitigation=0",
 };
 
 TEST(NetworkProfile, FleetChangesNoSetting) {

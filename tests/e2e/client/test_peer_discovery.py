@@ -59,6 +59,16 @@ class SeveralTrackers(DiscoveryTest):
         self.wait_for_counts(one, seeds=1)
         self.wait_for_counts(two, seeds=1)
 
+    def test_a_webtorrent_tracker_is_not_contacted(self):
+        """libtorrent 2.1 would ask a public STUN server first."""
+        tracker = self.tracker()
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.manifest(tracker.announce_url)
+        self.seed(self.torrent, self.content)
+        self.assert_downloads(f"{self.link}&tr=ws://127.0.0.1:{server.getsockname()[1]}/")
+        server.setblocking(False)
+        self.assertRaises(BlockingIOError, server.accept)
+
     def test_a_magnet_link_finds_a_seed_that_only_its_second_tracker_knows(self):
         one, two = self.tracker(), self.tracker()
         self.manifest(two.announce_url)
