@@ -32,16 +32,28 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-step "Installing missing dependencies"
-"$repo/packaging/install-deps.sh" --quickstart
-
-step "Building"
-# tests/run.sh continues this build. A warning is an error only on the systems that the tests support.
-build=$repo/build/release
+# A warning is an error only on the systems that the tests support.
 strict=OFF
 if grep -qs '^1[23]\.' /etc/debian_version && [ "$(uname -m)" = x86_64 ]; then strict=ON; fi
-cmake -S "$repo" --preset release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_WERROR=$strict >/dev/null
-cmake --build "$build"
+
+step "Installing missing dependencies"
+if "$repo/packaging/install-deps.sh" --quickstart &&
+    cmake -S "$repo" --preset release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_WERROR=$strict >/dev/null; then
+    step "Building"
+    build=$repo/build/release # tests/run.sh continues this build
+    cmake --build "$build"
+else
+    [[ $strict = OFF && $(uname -m) = x86_64 && $(command -v apt-get) ]] || exit 1
+    step "Building in a Debian system below build/ instead, because this system lacks suitable libraries"
+    "$repo/packaging/install-deps.sh" --bootstrap aria2 ca-certificates
+    build=$repo/build/portable
+    rm -rf "$build"
+    mkdir -p "$build"
+    as_root=()
+    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    "${as_root[@]}" "$repo/packaging/build-archive.sh" x86_64 "$build/shoal.tar.gz"
+    tar -xzf "$build/shoal.tar.gz" -C "$build"
+fi
 PATH=$build/bin:$PATH
 
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/shoal-quickstart.XXXXXX")

@@ -14,11 +14,16 @@ die() { echo "$(basename "$0" .sh): $*" >&2; exit "${status:-1}"; }
 # make_root DIRECTORY SUITE MMDEBSTRAP_OPTION...: creates a system from this machine's Debian mirror, with its settings for that mirror.
 # An existing system is reused for a week, and then replaced so that it gets the current packages.
 make_root() {
-    local root=$1 suite=$2 mirror settings
+    local root=$1 suite=$2 mirror settings keys=/usr/share/keyrings
     shift 2
     [ "$(id -u)" -eq 0 ] || die "needs root to create a Debian system"
     [ -z "$(find "$root/.created" -mtime -7 2>/dev/null)" ] || return 0
-    "$repo/packaging/install-deps.sh" --packages
+    "$repo/packaging/install-deps.sh" --bootstrap
+    # An old keyring lacks the key of Debian 12, which also signs the later releases. The last update of Debian 11 has it.
+    if [[ $suite != bullseye && -z $(compgen -G "$keys/debian-archive-bookworm-*") ]]; then
+        make_root "$repo/build/debian-keys" bullseye --variant=extract --include=debian-archive-keyring
+        keys=$repo/build/debian-keys$keys
+    fi
     # shellcheck disable=SC2016 # apt expands this
     mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' | sed -n 1p)
     settings=$(apt-config dump Acquire::{Check-Valid-Until,Check-Date,http::Proxy})
@@ -26,7 +31,7 @@ make_root() {
     rm -rf --one-file-system "$root"
     mkdir -p "$(dirname "$root")"
     mmdebstrap --quiet --format=directory --dpkgopt=force-unsafe-io ${settings:+"--aptopt=$settings"} "$@" \
-        "$suite" "$root" ${mirror:+"$mirror"}
+        --keyring="$keys/debian-archive-keyring.gpg" "$suite" "$root" "deb ${mirror:-http://deb.debian.org/debian} $suite main"
     touch "$root/.created"
 }
 

@@ -3,6 +3,7 @@
 #   packaging/install-deps.sh           what the build needs
 #   packaging/install-deps.sh --archive also curl, which packaging/build-archive.sh packs
 #   packaging/install-deps.sh --quickstart also aria2, which examples/quickstart.sh runs
+#   packaging/install-deps.sh --bootstrap [PACKAGE...] only what creates another Debian system, and these packages
 #   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
 #   packaging/install-deps.sh --browser also what tests/browser/run.sh needs
@@ -44,6 +45,7 @@ case "${1:-}" in
     "") ;;
     --archive) wanted+=(curl) ;;
     --quickstart) wanted+=(aria2 ca-certificates) ;; # aria2 prints an error without certificates
+    --bootstrap) wanted=(mmdebstrap debian-archive-keyring "${@:2}") ;;
     --tests) wanted+=("${tests[@]}") ;;
     --browser) wanted+=("${tests[@]}" "${browser[@]}") ;;
     --interop) wanted+=("${tests[@]}" "${interop[@]}") ;;
@@ -54,7 +56,7 @@ case "${1:-}" in
     --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
     --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--archive|--quickstart|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--archive|--quickstart|--bootstrap|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac
 
 give_up() {

@@ -11,6 +11,7 @@ case "${1:-}" in
 esac
 bin=$(realpath "${1:-$repo/build/release/bin}")
 [ -x "$bin/shoal" ] || status=2 die "$bin/shoal: not found: build it, or name the directory of the programs"
+"$repo/packaging/install-deps.sh" --packages
 system=$repo/build/debian-service
 make_root "$system" bookworm --variant=apt \
     --include=systemd-sysv,dbus,curl,python3,libtorrent-rasterbar2.0,libspdlog1.10,libsqlite3-0
