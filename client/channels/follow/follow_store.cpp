@@ -34,7 +34,7 @@ std::string file_name(std::string_view channel, std::string_view ending) {
 }
 
 std::string unfollowed_name(const FollowRecord& record) {
-    return hex(channel::view(sha256(record.folder))).append(FollowStore::kUnfollowed);
+    return sha256_hex(record.folder).append(FollowStore::kUnfollowed);
 }
 
 void remove_file(const fs::path& path) {
@@ -124,7 +124,7 @@ std::string FollowStore::host_id(std::string_view host_name) const {
     if (!fs::exists(path, error)) replace_host_id();
     constexpr std::size_t kDigits = 16;
     const std::string seed = fmt::format("{}\n{}", read_file(path, kMostBytes), host_name);
-    return hex(channel::view(sha256(seed))).substr(0, kDigits);
+    return sha256_hex(seed).substr(0, kDigits);
 }
 
 fs::path hooks_path(const fs::path& state_folder, std::string_view channel) {

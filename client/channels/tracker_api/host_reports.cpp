@@ -38,7 +38,7 @@ nlohmann::json without_download(const HostReport& report) {
     constexpr std::size_t kPlaceDigits = 16;
     nlohmann::json body{{"host", report.host},
                         {"name", report.name},
-                        {"place", hex(channel::view(sha256(report.directory))).substr(0, kPlaceDigits)},
+                        {"place", sha256_hex(report.directory).substr(0, kPlaceDigits)},
                         {"labels", report.labels},
                         {"state", report.state},
                         {"why", reason_text(report.why)},
