@@ -52,8 +52,8 @@ add_executable(policy_plugin_tests
   session/transport/no_delay_test.cpp
   session/transport/own_address_test.cpp
   session/transport/plain_handshake_test.cpp)
-# It reads the private lists of plugins.
-set_source_files_properties(session/plugin_order_test.cpp PROPERTIES COMPILE_OPTIONS -fno-access-control SKIP_PRECOMPILE_HEADERS ON)
+# It reads the private lists of plugins, in classes whose type information libtorrent hides.
+set_source_files_properties(session/plugin_order_test.cpp PROPERTIES COMPILE_OPTIONS "-fno-access-control;-fno-sanitize=vptr" SKIP_PRECOMPILE_HEADERS ON)
 target_link_libraries(policy_plugin_tests
   PRIVATE shoal_session shoal_session_plugins GTest::gmock GTest::gtest_main shoal_warnings)
 gtest_discover_tests(policy_plugin_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
