@@ -32,18 +32,21 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# A warning is an error only on the systems that the tests support.
-strict=OFF
-if grep -qs '^1[23]\.' /etc/debian_version && [ "$(uname -m)" = x86_64 ]; then strict=ON; fi
+# too_old PACKAGE VERSION: whether apt offers the package only in an earlier version.
+too_old() {
+    local offered
+    offered=$(LC_ALL=C apt-cache policy "$1" 2>/dev/null | sed -n 's/^ *Candidate: \([0-9]\)/\1/p')
+    [ -n "$offered" ] && dpkg --compare-versions "$offered" lt "$2"
+}
 
 step "Installing missing dependencies"
-if "$repo/packaging/install-deps.sh" --quickstart &&
-    cmake -S "$repo" --preset release -DSHOAL_BUILD_TESTS=OFF -DSHOAL_WERROR=$strict >/dev/null; then
+if "$repo/packaging/install-deps.sh" --quickstart && "$repo/packaging/configure.sh" -DSHOAL_BUILD_TESTS=OFF >/dev/null; then
     step "Building"
     build=$repo/build/release # tests/run.sh continues this build
     cmake --build "$build"
 else
-    [[ $strict = OFF && $(uname -m) = x86_64 && $(command -v apt-get) ]] || exit 1
+    [ "$(uname -m)" = x86_64 ] || exit 1
+    too_old libtorrent-rasterbar-dev 2.0.8 || too_old cmake 3.25 || exit 1
     step "Building in a Debian system below build/ instead, because this system lacks suitable libraries"
     "$repo/packaging/install-deps.sh" --bootstrap aria2 ca-certificates
     build=$repo/build/portable

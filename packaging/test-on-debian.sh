@@ -57,17 +57,10 @@ elif [ "$release" = "$archive_suite" ]; then
     copy_tree "$root/root/shoal"
     timed examples/quickstart.sh
     inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libgmock-dev python3 redis-server >/dev/null
-    inside cmake --preset release -Wno-dev -DSHOAL_WERROR=OFF >/dev/null
+    inside packaging/configure.sh -Wno-dev >/dev/null
     timed cmake --build --preset release --target unit_tests policy_plugin_tests
     timed ctest --preset release -L unit -j "$((2 * $(nproc)))"
     timed build/release/bin/policy_plugin_tests --gtest_brief=1  # the assumptions about libtorrent's internals
-elif [ "$release" = experimental ]; then
-    copy_tree "$root/root/shoal"
-    timed examples/quickstart.sh
-    inside packaging/install-deps.sh --tests
-    inside cmake --preset release -Wno-dev -DSHOAL_WERROR=OFF >/dev/null  # it has the compiler of forky
-    timed cmake --build --preset release
-    timed ctest --preset release -j "$((5 * $(nproc)))"
 else
     copy_tree "$root/root/shoal"
     timed examples/quickstart.sh

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds with warnings as errors, and runs every test.
+# Installs what is missing, builds, and runs every test. On Debian 12 and 13, a warning is an error.
 #   tests/run.sh [ctest options]      for example: tests/run.sh -L unit, tests/run.sh -R interop
 #   tests/run.sh --slow NAME|all      the slow checks that a release also needs; without NAME, lists them
 set -euo pipefail
@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 [ "${1:-}" != --slow ] || exec .ci/slow "${@:2}"
 
 packaging/install-deps.sh --tests
-cmake --preset release
+packaging/configure.sh
 cmake --build --preset release
 # No test contacts a public server, and with this variable each session would read all certificate authorities as it starts.
 unset SSL_CERT_FILE
