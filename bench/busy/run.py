@@ -1,7 +1,8 @@
 #!/usr/bin/env -S python3 -B
-"""Measures channels beside other work, on four hosts with links of 16 Mbit/s and FIFO queues of 50 ms. Needs root.
+"""Measures channels and mirrors beside other work, on four hosts with links of 16 Mbit/s and FIFO queues of 50 ms. Needs root.
 
 urgent       the time of a release of 4 MiB behind 60 MiB of another channel, divided by its time alone
+urgent-blob  the same for two blobs that one mirror downloads from the upstream, and the others from it
 connections  the connections to the tracker of a host that follows 50 channels
 service      the share of the origin's link that one TCP stream keeps beside four network threads
 yielding     the same with --yield
@@ -22,7 +23,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from harness import command, guard, options, results, table  # noqa: E402
 from harness.testbed.conditions import Conditions  # noqa: E402
 from shoal_testing.processes import run, wait_until  # noqa: E402
-from shoal_testing.routes import Channel  # noqa: E402
+from shoal_testing.routes import Channel, Mirror  # noqa: E402
 from shoal_testing.sick import MEMORY_DISK  # noqa: E402
 from shoal_testing.zones import Zones  # noqa: E402
 
@@ -48,19 +49,45 @@ def publish(route: Any, name: str, size: int) -> Callable[[], float]:
     return seconds
 
 
+def pull(route: Any, size: int) -> Callable[[], float]:
+    """Like publish(), for a new blob. The origin asks first, so it is the host that downloads from the upstream."""
+    name = f"blob-{time.monotonic_ns()}"
+    route.upstream.commit(f"org/{name}", {name: os.urandom(size)})
+
+    def curl(host: Any) -> Any:
+        return route.spawn(host, "curl", "-fsSL", "-o", route.directory(host) / name, f"http://127.0.0.1:9180/hub/org/{name}/resolve/main/{name}")
+
+    start = time.monotonic()
+    clients = [curl(route.origin)]
+    wait_until((route.directory(route.origin) / name).exists, "the origin has the first byte", TIMEOUT)
+    clients += map(curl, route.receivers)
+
+    def seconds() -> float:
+        route.finish(*clients)
+        return time.monotonic() - start
+
+    return seconds
+
+
 @contextlib.contextmanager
-def fleet(directory: str, channels: list[str], *daemon_options: str) -> Iterator[tuple[Any, Any]]:
+def daemons(directory: str, kind: Any, *daemon_options: str) -> Iterator[tuple[Any, Any]]:
     with guard.Guard(directory, "busy", 5 * TIMEOUT) as guarded, Zones(guarded.folder, (4,), RATE, prefix=guard.PREFIX) as cluster:
         cluster.network.use_congestion_control(Conditions().congestion)
-        with Channel(cluster, 1, options=lambda host: daemon_options) as route:
+        with kind(cluster, 1, options=lambda host: daemon_options) as route:
             for host in (route.origin, *route.receivers):
                 cluster.network.shape(host.link.cards[0], QUEUE, QUEUE)
             route.start()
-            for name in channels:
-                wait = publish(route, name, 1000)
-                route.finish(*[route.shoal(host, "follow", name) for host in route.receivers])
-            wait()
             yield route, cluster.network
+
+
+@contextlib.contextmanager
+def fleet(directory: str, channels: list[str], *daemon_options: str) -> Iterator[tuple[Any, Any]]:
+    with daemons(directory, Channel, *daemon_options) as (route, network):
+        for name in channels:
+            wait = publish(route, name, 1000)
+            route.finish(*[route.shoal(host, "follow", name) for host in route.receivers])
+        wait()
+        yield route, network
 
 
 def urgent(directory: str) -> float:
@@ -69,6 +96,14 @@ def urgent(directory: str) -> float:
         publish(route, "bulk", 60 * MIB)
         time.sleep(3)
         return publish(route, "urgent", 4 * MIB)() / alone
+
+
+def urgent_blob(directory: str) -> float:
+    with daemons(directory, Mirror) as (route, _):
+        alone = pull(route, 4 * MIB)()
+        pull(route, 60 * MIB)
+        time.sleep(3)
+        return pull(route, 4 * MIB)() / alone
 
 
 def connections(directory: str) -> float:
@@ -101,7 +136,7 @@ def idle(directory: str) -> float:
     return seconds[0] / seconds[1]
 
 
-CASES: dict[str, Callable[[str], float]] = {"urgent": urgent, "connections": connections, "service": service,
+CASES: dict[str, Callable[[str], float]] = {"urgent": urgent, "urgent-blob": urgent_blob, "connections": connections, "service": service,
                                             "yielding": lambda directory: service(directory, "--yield"), "idle": idle}
 
 
