@@ -14,7 +14,7 @@ FIGURES = ROOT / "bench" / "figures"
 class Figures(unittest.TestCase):
     def test_the_documents_name_exactly_its_parts(self):
         parts = re.findall(r"^\S+", run([FIGURES, "--list"]).stdout, re.MULTILINE)
-        text = "".join((ROOT / "docs" / name).read_text() for name in ("performance.md", "dev/reliability.md"))
+        text = "".join((ROOT / "docs" / name).read_text() for name in ("performance.md", "dev/large-fleets.md", "dev/reliability.md"))
         self.assertEqual(set(re.findall(r"`bench/figures (\w[\w-]*)`", text)), set(parts))
 
     def test_its_scripts_exist(self):
