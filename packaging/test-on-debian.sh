@@ -40,7 +40,10 @@ timed() {
 [ -n "$reuse" ] || rm -rf --one-file-system "$root"
 make_root "$root" "${release/experimental/$archive_suite}" --variant=apt --include=mount
 if [ "$release" = experimental ]; then
-    sed -n "1s/ $archive_suite / experimental /p" "$root/etc/apt/sources.list" >"$root/etc/apt/sources.list.d/experimental.list"
+    # Debian 13 supplies the test tools that testing has dropped.
+    for suite in experimental trixie; do
+        sed -n "1s/ $archive_suite / $suite /p" "$root/etc/apt/sources.list" >"$root/etc/apt/sources.list.d/$suite.list"
+    done
     printf '%s\n' 'Package: src:libtorrent-rasterbar' 'Pin: release a=experimental' 'Pin-Priority: 990' >"$root/etc/apt/preferences.d/libtorrent"
 fi
 if [ -n "$install" ]; then
