@@ -85,8 +85,7 @@ TEST_F(DiskIoTest, ACheckOfEverythingWaitsWhileAnotherKeepsTheThreadsBusy) {
     run();
     const std::string folder = folder_.path().string();
     const FileChoices all;
-    const lt::storage_holder other =
-        disk_->new_torrent({files_, nullptr, folder, lt::storage_mode_sparse, all, lt::sha1_hash()}, owner_);
+    const lt::storage_holder other = disk_->new_torrent(storage_params_of(files_, folder, all), owner_);
     constexpr int kBusy = 2 * 2 * 16;  // two threads, sixteen pieces side by side, and as many that wait
     constexpr int kMore = 10;
     int hashed = 0;
