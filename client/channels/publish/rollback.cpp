@@ -46,6 +46,9 @@ void roll_back(const Publisher& publisher, const RollbackOptions& options, const
     if (state.history.releases.empty() && publisher.history().releases.empty() && !state.current)
         throw Error(ExitCode::kUsage, publisher.root().name, "has no release yet",
                     "publish one with 'shoal publish'");
+    std::error_code ignored;
+    const bool has_note =
+        !state.history.records_changes || std::filesystem::exists(publisher.files().rollback(), ignored);
     if (state.current && !state.history.change)
         state.history.change = read_rollback_note(publisher.files().rollback(), state.current->said.head);
     const ChangeStep step = plan_change(state, {Change::Action::kRollback, options.release, false,
@@ -60,8 +63,9 @@ void roll_back(const Publisher& publisher, const RollbackOptions& options, const
     } else if (is_rollback) {
         wait.leave_to_hosts();
     }
-    std::error_code ignored;
-    std::filesystem::remove(publisher.files().rollback(), ignored);
+    // A rollback that is repeated from here on is a new one, so the command must not wait for a disk without
+    // need.
+    if (has_note) std::filesystem::remove(publisher.files().rollback(), ignored);
 }
 
 }  // namespace shoal::client
