@@ -3,29 +3,14 @@
 #include <openssl/x509.h>
 #include <sys/mman.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <string>
-#include <system_error>
 
+#include "common/net/certificate_index.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client {
-namespace {
-
-bool is_indexed(const std::filesystem::path& folder) {
-    constexpr std::size_t kHashDigits = 8;
-    constexpr char kHex[] = "0123456789abcdef";
-    std::error_code none;
-    const std::filesystem::directory_iterator entries(folder, none);
-    return std::any_of(begin(entries), end(entries), [&](const std::filesystem::directory_entry& entry) {
-        return entry.path().filename().string().find_first_not_of(kHex) == kHashDigits &&
-               entry.path().extension() == ".0";
-    });
-}
-
-}  // namespace
 
 CertificateLookup::CertificateLookup(bool needed, const Authorities& trusted) {
     if (const char* const file = std::getenv(X509_get_default_cert_file_env())) users_file_ = file;
@@ -36,7 +21,7 @@ CertificateLookup::CertificateLookup(bool needed, const Authorities& trusted) {
 std::string CertificateLookup::choose_file(const Authorities& trusted) {
     if (trusted.certificates().empty()) {
         const bool on_demand =
-            !users_file_ && trusted.directories().empty() && is_indexed(trusted.system_directory());
+            !users_file_ && trusted.directories().empty() && indexed_certificate(trusted.system_directory());
         return on_demand ? "/dev/null" : trusted.system_file();
     }
     combined_ = FileDescriptor(::memfd_create("authorities", MFD_CLOEXEC));

@@ -11,6 +11,7 @@
 
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
+#include "common/net/certificate_index.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
 
@@ -57,6 +58,15 @@ bool has_default_ca_file(CURL* curl) {
     return file != nullptr && ::access(file, R_OK) == 0;
 }
 
+/// Returns one certificate that the directories make trusted, or an empty string.
+std::string any_indexed_certificate(const Authorities& trusted) {
+    const std::string directories =
+        trusted.directories().empty() ? trusted.system_directory().string() : trusted.directories();
+    for (const std::string_view directory : split_at(directories, ':'))
+        if (const auto file = indexed_certificate(directory)) return *file;
+    return "";
+}
+
 /// @param trusted  must outlive the request
 void trust(CURL* curl, const Authorities& trusted) {
     if (const std::string& text = trusted.certificates(); !text.empty()) {
@@ -64,9 +74,11 @@ void trust(CURL* curl, const Authorities& trusted) {
         for (const CURLoption option : {CURLOPT_CAINFO_BLOB, CURLOPT_PROXY_CAINFO_BLOB})
             libcurl().easy_setopt(curl, option, &blob);
     } else if (const char* const file = portable_ca_file(); file != nullptr || !has_default_ca_file(curl)) {
-        // A null file turns off the default one. If that is missing, libcurl does not read the directories.
+        // libcurl does not read the directories if its file is missing, and newer versions cannot be told to
+        // use no file.
+        const std::string used = file != nullptr ? file : any_indexed_certificate(trusted);
         for (const CURLoption option : {CURLOPT_CAINFO, CURLOPT_PROXY_CAINFO})
-            libcurl().easy_setopt(curl, option, file);
+            libcurl().easy_setopt(curl, option, used.empty() ? nullptr : used.c_str());
     }
     if (trusted.directories().empty()) return;
     for (const CURLoption option : {CURLOPT_CAPATH, CURLOPT_PROXY_CAPATH})
