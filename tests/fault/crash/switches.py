@@ -1,5 +1,6 @@
 """A machine that has two releases of a channel, and is killed again and again while it switches from one to the other."""
 
+import json
 import os
 import pathlib
 import signal
@@ -61,6 +62,15 @@ class Switches:
         self.reader = Reader(self.machine.target / "current", (shared.old, shared.new))
         self.reader.start()
 
+    def settle(self, daemon):
+        """The daemon saves its record a moment after it is healthy. Without waiting for that, the number of changes in a switch varies."""
+        def saved():
+            record = json.loads((self.folder / "state" / "channels" / "camera.json").read_text())
+            return record["told_ended"] and record["told"]["number"] == self.release
+
+        wait_until(saved, "the record is saved")
+        self.machine.healthy(daemon, self.release)
+
     def switch(self, at=0):
         """To the other release; killed at change `at`, or after the last one. The changes, in words."""
         begin, log = self.folder / "begin", self.folder / "changes"
@@ -69,14 +79,14 @@ class Switches:
         daemon = self.machine.start("switch.log", crashing([self.machine.target, self.folder / "state" / "channels"], at, log=log, begin=begin))
         try:
             require(ready(daemon), "it was killed too early")
-            self.machine.healthy(daemon, self.release)
+            self.settle(daemon)
             begin.touch()
             self.release = 3 - self.release
             self.machine.channel.point(self.release)
             if at:
                 wait_until(lambda: daemon.process.poll() is not None, f"the kill at change {at}")
             else:
-                self.machine.healthy(daemon, self.release)
+                self.settle(daemon)
         finally:
             code = daemon.stop(signal.SIGKILL)
         require(code == -signal.SIGKILL, f"ended with {code}:\n{daemon.output()}")
