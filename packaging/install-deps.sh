@@ -22,7 +22,7 @@ build=(g++ cmake make ninja-build ccache
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl ca-certificates curl systemd
     git jq tzdata shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
-    sudo nftables strace xfsprogs btrfs-progs docker-registry skopeo podman
+    sudo nftables strace e2fsprogs xfsprogs btrfs-progs docker-registry skopeo podman
     ffmpeg minisign casync rsync bindfs python3-fusepy python3-pip python3-wheel nginx-light librsvg2-bin gnuplot-nox redis-server groff-base mandoc zsh fish)
 # Docker's own packages conflict with Debian's.
 command -v containerd >/dev/null || tests+=(containerd)

@@ -16,6 +16,7 @@ _DEBIAN_PACKAGES = {
     "groff": "groff-base",
     "ip": "iproute2",
     "mkfs.btrfs": "btrfs-progs",
+    "mkfs.ext4": "e2fsprogs",
     "mkfs.xfs": "xfsprogs",
     "munged": "munge",
     "mypy": "mypy",
