@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the README's two commands, examples/quickstart.sh and tests/run.sh, in a newly bootstrapped Debian system. Needs root.
 #   packaging/test-on-debian.sh [--release NAME] [--reuse] [--install | -- COMMAND...]
-# NAME is trixie (Debian 13, the default), bookworm (Debian 12), forky (Debian testing) or experimental (testing with libtorrent 2.1). The system is kept in build/debian-NAME.
+# NAME is trixie (Debian 13, the default), bookworm (Debian 12), forky (Debian testing) or experimental (Debian 13 with libtorrent 2.1). The system is kept in build/debian-NAME.
 # On forky, whose compiler has new warnings, only the unit tests follow the quickstart, and the flags are those of a release archive.
 # --reuse keeps the system and the build of the previous run. COMMAND runs in the copy of this tree instead of the two commands.
 # --install runs the commands of the README's section "Install" and of "Building from source" in docs/install.md instead, in a clone of HEAD.
@@ -37,15 +37,22 @@ timed() {
     echo "== $*: $((SECONDS - start)) s on Debian $(cat "$root/etc/debian_version")"
 }
 
-[ -n "$reuse" ] || rm -rf --one-file-system "$root"
-make_root "$root" "${release/experimental/$archive_suite}" --variant=apt --include=mount
-if [ "$release" = experimental ]; then
-    # Debian 13 supplies the test tools that testing has dropped.
-    for suite in experimental trixie; do
-        sed -n "1s/ $archive_suite / $suite /p" "$root/etc/apt/sources.list" >"$root/etc/apt/sources.list.d/$suite.list"
+# The test tools stay those of Debian 13. Boost comes from testing, because libtorrent's internal structures depend on the version that it was built with.
+add_libtorrent_2_1() {
+    local suite
+    for suite in "$archive_suite" experimental; do
+        sed -n "1s/ trixie / $suite /p" "$root/etc/apt/sources.list" >"$root/etc/apt/sources.list.d/$suite.list"
     done
-    printf '%s\n' 'Package: src:libtorrent-rasterbar' 'Pin: release a=experimental' 'Pin-Priority: 990' >"$root/etc/apt/preferences.d/libtorrent"
-fi
+    echo 'APT::Default-Release "trixie";' >"$root/etc/apt/apt.conf.d/default-release"
+    mkdir -p "$root/root/shoal"
+    inside apt-get -qq update
+    inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends --target-release "$archive_suite" libboost-dev >/dev/null
+    inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libtorrent-rasterbar{-dev,2.1}/experimental >/dev/null
+}
+
+[ -n "$reuse" ] || rm -rf --one-file-system "$root"
+make_root "$root" "${release/experimental/trixie}" --variant=apt --include=mount
+[ "$release" != experimental ] || add_libtorrent_2_1
 if [ -n "$install" ]; then
     rm -rf "$root/root/shoal"
     git clone --quiet "file://$repo" "$root/root/shoal"
