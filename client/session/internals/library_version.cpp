@@ -4,6 +4,8 @@
 
 #include <limits>
 #include <span>
+#include <string>
+#include <unordered_map>
 
 #include <libtorrent/add_torrent_params.hpp>
 #include <libtorrent/bdecode.hpp>
@@ -30,6 +32,42 @@ int has_compiled_build_id(dl_phdr_info* object, std::size_t, void*) {
     return 0;
 }
 
+#if LIBTORRENT_VERSION_NUM >= 20100
+constexpr std::string_view kLayersKey = "piece layers";
+
+/// Version 2.1 gives a layer only to the first of several equal files, and rejects unused layers, which 2.0
+/// ignores. It therefore loads a copy without that key, and gets the layers afterwards. It checks them when
+/// the torrent is added.
+std::shared_ptr<lt::torrent_info> load_with_layers(lt::span<const char> bytes,
+                                                   const lt::load_torrent_limits& limits) {
+    const lt::bdecode_node top = lt::bdecode(bytes, limits.max_decode_depth, limits.max_decode_tokens);
+    std::string copy(bytes.begin(), bytes.end());
+    for (int i = 0; top.type() == lt::bdecode_node::dict_t && i < top.dict_size(); ++i) {
+        const auto key = top.dict_at(i).first;
+        if (key == kLayersKey) copy[static_cast<std::size_t>(key.data() - bytes.data())] = '_';
+    }
+    auto info = std::make_shared<lt::torrent_info>(copy, limits, lt::from_span);
+    const lt::bdecode_node listed = top.dict_find_dict(kLayersKey);
+    if (!info->v2() || !listed) return info;
+
+    std::unordered_map<std::string_view, std::string_view> by_root;
+    for (int i = 0; i < listed.dict_size(); ++i) {
+        const auto [root, layer] = listed.dict_at(i);
+        if (layer.type() == lt::bdecode_node::string_t) by_root.emplace(root, layer.string_value());
+    }
+    const lt::file_storage& files = info->layout();
+    lt::aux::vector<lt::aux::vector<char>, lt::file_index_t> layers;
+    for (const lt::file_index_t file : files.file_range()) {
+        auto& layer = layers.emplace_back();
+        if (files.pad_file_at(file) || files.file_size(file) <= files.piece_length()) continue;
+        if (const auto found = by_root.find(files.root(file).to_string()); found != by_root.end())
+            layer.assign(found->second.begin(), found->second.end());
+    }
+    info->set_piece_layers(std::move(layers));
+    return info;
+}
+#endif
+
 }  // namespace
 
 bool is_known_build() {
@@ -52,6 +90,15 @@ void allow_all_paths([[maybe_unused]] lt::load_torrent_limits& limits) {
 #if LIBTORRENT_VERSION_NUM >= 20100
     limits.max_directory_depth = limits.max_duplicate_filenames = std::numeric_limits<int>::max();
 #endif
+}
+
+std::shared_ptr<lt::torrent_info> load_manifest(lt::span<const char> bytes,
+                                                const lt::load_torrent_limits& limits) {
+#if LIBTORRENT_VERSION_NUM >= 20100
+    if (std::string_view(bytes.begin(), bytes.end()).find(kLayersKey) != std::string_view::npos)
+        return load_with_layers(bytes, limits);
+#endif
+    return std::make_shared<lt::torrent_info>(bytes, limits, lt::from_span);
 }
 
 lt::add_torrent_params read_swarm_state(std::string_view state) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <string_view>
 
 #include <libtorrent/fwd.hpp>
@@ -16,6 +17,10 @@ void disable_webtorrent(lt::settings_pack& settings);
 
 /// Lifts the limits on paths that libtorrent 2.1 has added.
 void allow_all_paths(lt::load_torrent_limits& limits);
+
+/// Loads a manifest with the same piece layers in either version. Throws lt::system_error.
+std::shared_ptr<lt::torrent_info> load_manifest(lt::span<const char> bytes,
+                                                const lt::load_torrent_limits& limits);
 
 /// Reads the resume data of either version. Returns empty parameters if it is invalid.
 lt::add_torrent_params read_swarm_state(std::string_view state);

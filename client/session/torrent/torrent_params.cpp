@@ -31,7 +31,7 @@ lt::load_torrent_limits no_tighter_limits() {
 std::shared_ptr<lt::torrent_info> parse(const TorrentSpec& spec) {
     const lt::span<const char> bytes(spec.manifest.data(), static_cast<std::ptrdiff_t>(spec.manifest.size()));
     try {
-        return std::make_shared<lt::torrent_info>(bytes, no_tighter_limits(), lt::from_span);
+        return internals::load_manifest(bytes, no_tighter_limits());
     } catch (const lt::system_error& failure) {
         throw refused(spec, failure.code());
     }

@@ -71,6 +71,13 @@ class Sending(TreeCase):
             self.assertEqual(describe(self.folder / "got" / "tree"), describe(source), kind)
             shutil.rmtree(self.folder / "got")
 
+    def test_equal_files_of_a_v2_manifest_share_one_piece_layer(self):
+        source = make_tree(self.folder / "tree", {"one": WEIGHTS * 3, "two": WEIGHTS * 3})
+        self.torrentgen("create", source, "--format", "v2", "--piece-size", "64KiB", "-a", self.announce, "-o", "v2.torrent")
+        with Background([program("shoal"), "seed", self.folder / "v2.torrent", source, *LOCAL], self.folder / "seed.log"):
+            self.get(self.folder / "v2.torrent")
+        self.assertEqual(describe(self.folder / "got" / "tree"), describe(source))
+
     def test_what_cannot_be_carried_is_refused_by_name(self):
         cases = {"absolute": {"bad": "/etc/hostname"}, "above": {"bad": "../token"}, "through": {"top": ".", "bad": "top/.."},
                  "not-a-snapshot": {"bad": "../blobs/1"}, "padding": {"bad_____padding_file_": b"x"}, "socket": {}}
