@@ -4,6 +4,7 @@
 #include <libtorrent/create_torrent.hpp>
 #include <libtorrent/file_storage.hpp>
 #include <libtorrent/torrent_info.hpp>
+#include <libtorrent/version.hpp>
 #include <sstream>
 
 #include "common/base/version.hpp"
@@ -105,6 +106,10 @@ TEST(LibtorrentEquality, OfASingleFile) {
 TEST(LibtorrentEquality, OfAFolder) {
     TemporaryFolder folder;
     const auto root = make_tree(folder);
+#if LIBTORRENT_VERSION_NUM >= 20100
+    // This version writes the key "a.txt" before the key "a", which is not valid bencoding.
+    std::filesystem::rename(root / "a.txt", root / "a_txt");
+#endif
     for (const Format format : kFormats) {
         for (const std::uint32_t piece : {16384u, 32768u, 262144u, 1u << 20})
             expect_equal(root, format, piece);

@@ -41,7 +41,7 @@ TEST(NetworkThread, GivesTheHandleOrWhatLibtorrentRefuses) {
 TEST(NetworkThread, ThrowsAtTheCaller) {
     LoopbackHost host(1);
     const lt::torrent_handle gone;
-    EXPECT_THROW(on_network_thread(host.session, [&] { return gone.torrent_file(); }), lt::system_error);
+    EXPECT_THROW(on_network_thread(host.session, [&] { return gone.status(); }), lt::system_error);
     EXPECT_TRUE(host.session.get_torrents().empty()) << "the session goes on";
 }
 
