@@ -79,6 +79,7 @@ add_library(shoal_session_plugins STATIC
   small_torrents/one_piece_peer.cpp
   small_torrents/passive_close.cpp
   small_torrents/upload_queue.cpp
+  torrent/piece_layers.cpp
   transport/crossed_connections.cpp
   transport/no_delay.cpp
   transport/yielding_sockets.cpp
@@ -126,7 +127,6 @@ add_library(shoal_session STATIC
   stripes/stripe_set.cpp
   stripes/stripe_view.cpp
   stripes/striped_torrent.cpp
-  torrent/piece_layers.cpp
   torrent/torrent_control.cpp
   torrent/torrent_params.cpp
   torrent/torrent_status.cpp

@@ -12,6 +12,7 @@
 #include "client/session/fanout/slot_peer.hpp"
 #include "client/session/fanout/standard_peer.hpp"
 #include "client/session/fanout/zone_peer.hpp"
+#include "client/session/torrent/piece_layers.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
 #include "client/session/wire/wire.hpp"
@@ -70,7 +71,8 @@ void TorrentPolicy::begin() {
     complete_from_start_ = one_piece ? torrent_.have_piece(info->last_piece())
                                      : torrent_.status(lt::status_flags_t{}).is_seeding;
     if (!options_->ration || info == nullptr) return;
-    rations_ = complete_from_start_ && info->num_pieces() > 1;
+    // A rationing origin offers more pieces only after peers have announced the earlier ones.
+    rations_ = complete_from_start_ && info->num_pieces() > 1 && peers_verify_each_piece(*info);
     if (info->num_pieces() == 1) {
         one_piece_ = std::make_shared<OnePieceSwarm>();
         one_piece_->queue = uplink_->queue;

@@ -3,6 +3,7 @@
 #include <libtorrent/file_storage.hpp>
 #include <libtorrent/sha1_hash.hpp>
 #include <libtorrent/torrent_info.hpp>
+#include <set>
 
 namespace shoal::client {
 namespace {
@@ -24,6 +25,15 @@ bool lacks_piece_layers(const lt::torrent_info& info) {
         if (info.piece_layer(file).size() != wanted) return true;
     }
     return false;
+}
+
+bool peers_verify_each_piece(const lt::torrent_info& info) {
+    if (info.info_hashes().has_v1()) return true;
+    const lt::file_storage& files = info.orig_files();
+    std::set<lt::sha256_hash> roots;
+    for (const lt::file_index_t file : files.file_range())
+        if (has_layer(files, file) && !roots.insert(files.root(file)).second) return false;
+    return true;
 }
 
 std::map<std::string, std::string> piece_layers_of(const lt::torrent_info& info) {

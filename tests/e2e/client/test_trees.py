@@ -78,6 +78,16 @@ class Sending(TreeCase):
             self.get(self.folder / "v2.torrent")
         self.assertEqual(describe(self.folder / "got" / "tree"), describe(source))
 
+    def test_equal_files_arrive_by_a_magnet_link_with_v2_hashes(self):
+        for kind in ("v2", "hybrid"):
+            with self.subTest(kind):
+                source = make_tree(self.folder / kind, {"a": WEIGHTS * 40, "b": WEIGHTS * 40, "c": WEIGHTS * 40, "other": WEIGHTS * 30})
+                manifest = self.folder / f"{kind}.torrent"
+                self.torrentgen("create", source, "--format", kind, "--piece-size", "64KiB", "-a", self.announce, "-o", manifest)
+                with Background([program("shoal"), "seed", manifest, source, *LOCAL], self.folder / f"{kind}.log"):
+                    self.get(self.torrentgen("magnet", manifest).strip())
+                self.assertEqual(describe(self.folder / "got" / kind), describe(source))
+
     def test_what_cannot_be_carried_is_refused_by_name(self):
         cases = {"absolute": {"bad": "/etc/hostname"}, "above": {"bad": "../token"}, "through": {"top": ".", "bad": "top/.."},
                  "not-a-snapshot": {"bad": "../blobs/1"}, "padding": {"bad_____padding_file_": b"x"}, "socket": {}}
