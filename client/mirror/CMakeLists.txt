@@ -10,6 +10,7 @@ add_library(shoal_mirror STATIC
   cache/blob_supply.cpp
   cache/cache_entry.cpp
   cache/cache_limit.cpp
+  cache/fetch_pause.cpp
   cache/fetch_rule.cpp
   cache/leases.cpp
   cache/mirror_options.cpp

@@ -45,7 +45,8 @@ BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
     erase_if_changed(key);
     BlobHandle handle;
     guarded(key, [&] {
-        if (!entries_.contains(key)) {
+        const bool is_new = !entries_.contains(key);
+        if (is_new) {
             if (active_.size() >= kMaxDownloads || !make_room(remote.id.size))
                 throw Error(ExitCode::kFileSystem, remote.source, "the cache has no room for this blob",
                             "check the free space, --mirror-cache-size and --mirror-free-percent");
@@ -56,6 +57,8 @@ BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
         CacheEntry& entry = entries_.at(key);
         if (entry.directory().id.size != remote.id.size) return;
         handle = entry.open(remote, now);
+        if (is_new)
+            for (const std::string& earlier : active_) entries_.at(earlier).yield_to(entry, now);
         keys_[entry.torrent()] = key;
         active_.insert(key);
     });

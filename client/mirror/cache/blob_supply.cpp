@@ -32,6 +32,10 @@ client::DraftHooks BlobSupply::hooks() const {
     return hooks;
 }
 
+void BlobSupply::yield_to(const RemoteBlob& other, const std::shared_ptr<BlobFile>& file, TimePoint now) {
+    if (other.repository != remote_.repository) feed_->yield_to(other.id.size, file, now);
+}
+
 void BlobSupply::handle(const client::Event& event) {
     if (std::holds_alternative<client::ContentChecked>(event)) checked_ = true;
     if (std::holds_alternative<client::TrackerAnswered>(event)) announced_ = true;

@@ -24,6 +24,8 @@ class BlobSupply {
     [[nodiscard]] client::DraftHooks hooks() const;
     /// Uses the credentials of a later request from now on, because tokens expire.
     void set_remote(const RemoteBlob& remote) { remote_ = remote; }
+    /// Lets a new blob go first if it is much smaller. Within one image or model, the order gains nothing.
+    void yield_to(const RemoteBlob& other, const std::shared_ptr<BlobFile>& file, TimePoint now);
     void handle(const client::Event& event);
     void work(TimePoint now);
 

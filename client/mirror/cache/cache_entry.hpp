@@ -33,6 +33,10 @@ class CacheEntry {
     void seed();
     /// Starts the download of a new blob, or the verification of one that has not been verified lately.
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
+    /// `other` has just been opened for the first time; see BlobSupply::yield_to().
+    void yield_to(const CacheEntry& other, TimePoint now) {
+        if (supply_) supply_->yield_to(other.remote_, other.file_, now);
+    }
     /// Reads a complete blob again, and repairs the pieces that are damaged.
     void recheck();
     void handle(const client::Event& event);

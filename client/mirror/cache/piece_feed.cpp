@@ -29,6 +29,7 @@ void PieceFeed::fetch(const RemoteBlob& remote, const sources::Stopped& stopped)
 void PieceFeed::fetch_range(const RemoteBlob& remote, std::uint32_t first, std::uint32_t end,
                             const sources::Stopped& stopped) {
     Piece piece{first};
+    TimePoint began = FetchPause::Clock::now();
     const auto collect = [&](std::string_view bytes) {
         received_ += bytes.size();
         while (!bytes.empty()) {
@@ -37,7 +38,10 @@ void PieceFeed::fetch_range(const RemoteBlob& remote, std::uint32_t first, std::
             piece.bytes.reserve(size);
             piece.bytes.insert(piece.bytes.end(), part.begin(), part.end());
             bytes.remove_prefix(part.size());
-            if (piece.bytes.size() == size) push(std::exchange(piece, Piece{piece.index + 1}), stopped);
+            if (piece.bytes.size() < size) return;
+            push(std::exchange(piece, Piece{piece.index + 1}), stopped);
+            wait_for_smaller_blobs(began, stopped);
+            began = FetchPause::Clock::now();
         }
     };
     remote.download(id_.offset_of(first), id_.offset_of(end), *counters_, collect, stopped);
@@ -54,6 +58,25 @@ void PieceFeed::push(Piece piece, const sources::Stopped& stopped) {
     wake_->signal();
     while (unwritten_.size() * id_.piece_size() >= kMaxUnwrittenBytes && !stopped())
         stored_.wait_for(lock, std::chrono::milliseconds(100));
+}
+
+void PieceFeed::yield_to(std::uint64_t size, std::weak_ptr<const BlobFile> other, TimePoint now) {
+    auto has_ended = [other = std::move(other)] {
+        const auto file = other.lock();
+        return !file || file->progress().state != BlobFile::State::kHashing;
+    };
+    const Lock lock(mutex_);
+    pause_.add(size, id_.size - id_.offset_of(file_->first_missing()), std::move(has_ended), now);
+}
+
+void PieceFeed::wait_for_smaller_blobs(TimePoint began, const sources::Stopped& stopped) {
+    // One piece a second keeps the lease and the connection, and no peer takes this host for frozen.
+    constexpr std::chrono::seconds kMaxPause{1};
+    TimePoint now = FetchPause::Clock::now();
+    Lock lock(mutex_);
+    pause_.count(id_.piece_size(), now - began);
+    for (; now < began + kMaxPause && pause_.applies(now) && !stopped(); now = FetchPause::Clock::now())
+        stored_.wait_for(lock, std::chrono::milliseconds(10));
 }
 
 std::vector<PieceFeed::Piece> PieceFeed::take() {

@@ -7,11 +7,12 @@
 
 #include "client/mirror/cache/blob_file.hpp"
 #include "client/mirror/cache/cache_context.hpp"
+#include "client/mirror/cache/fetch_pause.hpp"
 
 namespace shoal::mirror {
 
 /// Carries the missing pieces of a blob from the upstream to the session, and pauses the download while the
-/// disk is behind. For any thread.
+/// disk is behind or a smaller blob needs the link. For any thread.
 class PieceFeed {
   public:
     struct Piece {
@@ -23,6 +24,8 @@ class PieceFeed {
 
     /// Downloads until no piece is missing or `stopped` returns true. A failure abandons the file.
     void fetch(const RemoteBlob& remote, const sources::Stopped& stopped);
+    /// Another blob begins to arrive; see FetchPause.
+    void yield_to(std::uint64_t size, std::weak_ptr<const BlobFile> other, TimePoint now);
     /// Returns the pieces that have been downloaded since the last call.
     std::vector<Piece> take();
     /// The session has written or rejected a piece, from this feed or from a peer.
@@ -37,6 +40,8 @@ class PieceFeed {
     void fetch_range(const RemoteBlob& remote, std::uint32_t first, std::uint32_t end,
                      const sources::Stopped& stopped);
     void push(Piece piece, const sources::Stopped& stopped);
+    /// @param began  when the download of the last piece began
+    void wait_for_smaller_blobs(TimePoint began, const sources::Stopped& stopped);
 
     const BlobId id_;
     const std::shared_ptr<BlobFile> file_;
@@ -50,6 +55,7 @@ class PieceFeed {
     std::vector<Piece> ready_ SHOAL_GUARDED_BY(mutex_);
     std::set<std::uint32_t> unwritten_ SHOAL_GUARDED_BY(mutex_);
     int duplicates_in_a_row_ SHOAL_GUARDED_BY(mutex_) = 0;
+    FetchPause pause_ SHOAL_GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::mirror

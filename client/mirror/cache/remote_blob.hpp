@@ -21,8 +21,9 @@ struct Counters {
 /// A blob that the upstream has allowed one client to read.
 struct RemoteBlob {
     BlobId id;
-    std::string source;     ///< UPSTREAM/REPOSITORY[/PATH], for people
-    sources::SendGet send;  ///< requests it on behalf of that client
+    std::string source;        ///< UPSTREAM/REPOSITORY[/PATH], for people
+    sources::SendGet send;     ///< requests it on behalf of that client
+    std::string repository{};  ///< its URL, which the blobs of one image or model share
 
     /// Passes the bytes from `begin` up to `end` to `sink`. Retries and throws as sources::download().
     void download(std::uint64_t begin, std::uint64_t end, Counters& counters, const hashing::ByteSink& sink,

@@ -147,7 +147,8 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
     else
         return BlobRequest{.remote = {{digest, *head.length, scope},
                                       fmt::format("{}/{}", access.upstream.name, access.repository),
-                                      context.http.downloader(access, url)},
+                                      context.http.downloader(access, url),
+                                      repository.url()},
                            .may_share = context.options.closed || is_public,
                            .client_verifies = true,
                            .upstream_failed = reply.stale};

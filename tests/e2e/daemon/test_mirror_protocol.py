@@ -30,6 +30,19 @@ class Requests(MirrorSite):
         for response in (host.open(f"{link.path}?{link.query}"), host.open("/api/models/org/model/paths-info/main", "POST", "paths=weights")):
             self.assertEqual([(entry["path"], "xetHash" in entry) for entry in json.load(response)], [("weights", False)])
 
+    def test_a_large_blob_leaves_the_link_to_a_small_one_of_another_repository(self):
+        self.hub.commit("org/model", {"weights": b"x" * (64 * MIB)})
+        self.hub.commit("org/urgent", {"weights": WEIGHTS * 3})
+        host = self.host("a", "--limit-down", "1MiB/s")
+        self.begin(host)
+        [large] = host.files()
+        small = host.open("/org/urgent/resolve/main/weights")
+        before = large.read_bytes().count(b"x")
+        self.assertEqual(small.read(len(WEIGHTS)), WEIGHTS)
+        meanwhile = large.read_bytes().count(b"x") - before
+        self.assertGreater(meanwhile, 0)
+        self.assertLess(meanwhile, len(WEIGHTS) / 2)
+
     def test_every_type_of_repository(self):
         host = self.host()
         for kind in ("datasets", "spaces", "kernels"):
