@@ -310,15 +310,13 @@ bool Follower::poll_download() {
 }
 
 void Follower::compare_with(std::string_view package, std::string_view source) {
-    // Each release that takes over is smaller by this factor, so that one of them completes.
+    // Each download that takes over is smaller by this factor, so that one of them completes.
     constexpr std::uint64_t kFarSmaller = 4;
     try {
-        const channel::SignedRelease next =
-            channel::read_package(package, root(), client::kMaxManifestOfRelease, source,
-                                  channel::ChunkIndexIs::kOptional)
-                .release;
-        if (next.name() == assignment().due() &&
-            static_cast<std::uint64_t>(next.release.size) < fetch_.lasting_bytes() / kFarSmaller)
+        const channel::Package next = channel::read_package(package, root(), client::kMaxManifestOfRelease,
+                                                            source, channel::ChunkIndexIs::kOptional);
+        if (next.release.name() == assignment().due() &&
+            kept_.bytes_to_download(next) < fetch_.lasting_bytes() / kFarSmaller)
             guarded([this] { move_to_head(); });
     } catch (const Error& failure) {
         log::warning("release refused", {{"channel", name()}, {"why", failure.what()}});

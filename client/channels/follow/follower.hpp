@@ -82,11 +82,11 @@ class Follower {
     [[nodiscard]] bool asks_for(const channel::ReleaseName& name) const { return fetch_.asks_for(name); }
     /// @param content  what to start from in place of the current release; empty: that
     void take_package(std::string_view bytes, std::string_view source, const std::string& content = {});
-    /// Whether it wants that release's size, to compare it with the download that is under way.
+    /// Whether it wants that release's manifest, to compare it with the download that is under way.
     [[nodiscard]] bool compares_with(const channel::ReleaseName& name) const {
         return begun_ && compared_ == name && !fetch_.asks();
     }
-    /// Abandons the download if the package's release is far smaller than the rest of it.
+    /// Abandons the download if the package's release needs far less data than the rest of it.
     void compare_with(std::string_view package, std::string_view source);
     void package_failed(const std::string& why) { fetch_.package_failed(why); }
     /// Without a manifest, where no tracker gives one: that comes from peers (BEP 9).

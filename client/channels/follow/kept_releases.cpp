@@ -16,7 +16,9 @@
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
+#include "client/receive/reuse/chunk_reuse.hpp"
 #include "client/receive/reuse/reuse.hpp"
+#include "client/receive/reuse/shared_files.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -298,6 +300,16 @@ std::string KeptReleases::package(const channel::Sha256& digest) const {
     } catch (const Error&) {
         return {};  // its key was replaced, for example
     }
+}
+
+std::uint64_t KeptReleases::bytes_to_download(const channel::Package& next) const {
+    const LocalRelease* const start = current();
+    const auto torrent = start == nullptr || !start->complete ? std::nullopt : torrent_of(*start);
+    const std::string file = torrent ? engine_.torrent_file(*torrent) : "";
+    if (file.empty()) return static_cast<std::uint64_t>(next.release.release.size);
+    const std::string manifest = read_file(file, client::kMaxManifestOfRelease);
+    const std::uint64_t new_files = client::bytes_of_new_files(next.manifest, manifest);
+    return std::min(new_files, client::bytes_to_fetch(next.manifest, manifest).value_or(new_files));
 }
 
 void KeptReleases::keep_partial(const LocalRelease& release) {

@@ -3,6 +3,7 @@
 #include <sys/types.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -10,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "channel/publication.hpp"
 #include "channel/release.hpp"
 #include "channel/root.hpp"
 #include "client/channels/follow/follow_record.hpp"
@@ -81,6 +83,9 @@ class KeptReleases {
     /// Returns a release as a channel::Package, or an empty string if it is not here or not signed by the
     /// root's keys.
     [[nodiscard]] std::string package(const channel::Sha256& digest) const;
+    /// Estimates how much of a release this host would download, if it began with the current one. Throws
+    /// Error.
+    [[nodiscard]] std::uint64_t bytes_to_download(const channel::Package& next) const;
     /// The daemon serves them no more.
     void leave();
 

@@ -162,6 +162,19 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
     return shared;
 }
 
+std::uint64_t bytes_of_new_files(const std::string& manifest_bytes,
+                                 const std::string& earlier_manifest_bytes) {
+    const auto files_in = [](const std::string& bytes) {
+        return place_files(bytes, manifest::parse_manifest(bytes, "a release"), {});
+    };
+    std::set<std::string> known;
+    for (PlacedFile& file : files_in(earlier_manifest_bytes)) known.insert(std::move(file.signature));
+    std::uint64_t bytes = 0;
+    for (const PlacedFile& file : files_in(manifest_bytes))
+        if (file.signature.empty() || !known.contains(file.signature)) bytes += file.entry.size;
+    return bytes;
+}
+
 bool has_hard_links(const manifest::Manifest& manifest, const fs::path& root) {
     return std::ranges::any_of(manifest.files, [&](const manifest::FileEntry& file) {
         struct stat info {};

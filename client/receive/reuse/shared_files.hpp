@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -32,6 +33,10 @@ struct SharedFiles {
 /// to write to it. Throws Error: kFileSystem, kInterrupted.
 SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease& earlier,
                         const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
+
+/// Returns the size of the files that the earlier release lacks, according to the two manifests.
+std::uint64_t bytes_of_new_files(const std::string& manifest_bytes,
+                                 const std::string& earlier_manifest_bytes);
 
 /// Checks whether any file of the content has a second name.
 bool has_hard_links(const manifest::Manifest& manifest, const std::filesystem::path& root);

@@ -31,6 +31,10 @@ class BusyFleet(TreeCase):
         torrents = self.host.daemon.rpc("torrent-get", {"fields": ["id", *fields]})["torrents"]
         return max(torrents, key=lambda torrent: torrent["id"])
 
+    def begin_download(self, size):
+        self.publish_files(weights=os.urandom(size))
+        wait_until(lambda: (one := self.newest("totalSize", "rateDownload"))["totalSize"] == size and one["rateDownload"], "data")
+
     def deliver(self, **files):
         """Returns how many bytes the host has downloaded, and whether the release has chunk ids."""
         self.publish_files(**files)
@@ -69,12 +73,21 @@ class BusyFleet(TreeCase):
         self.deliver(weights=b"first")
         self.shoal("limit", CHANNEL, "--down", "20kB/s", "--priority", "high", "--rpc", self.host.daemon.rpc_address)
         for size in (8 * MIB, 9 * MIB):
-            self.publish_files(weights=os.urandom(size))
-            wait_until(lambda size=size: (one := self.newest("totalSize", "rateDownload"))["totalSize"] == size and one["rateDownload"], "data")
+            self.begin_download(size)
             settings = self.newest("downloadLimited", "downloadLimit", "bandwidthPriority")
             self.assertEqual((settings["downloadLimited"], settings["downloadLimit"], settings["bandwidthPriority"]), (True, 20, 1))
         self.deliver(weights=b"correction")
         self.assertEqual(json.loads(self.shoal("channel", "hosts", CHANNEL, "--json"))[0]["why"], "")
+
+    def test_a_large_correction_does_not_wait_if_the_host_has_most_of_it(self):
+        self.start()
+        weights = os.urandom(33 * MIB)
+        self.deliver(config=b"first", weights=weights)
+        self.shoal("limit", CHANNEL, "--down", "20kB/s", "--rpc", self.host.daemon.rpc_address)
+        # A host skips one long download in any case.
+        for size in (17 * MIB, 18 * MIB):
+            self.begin_download(size)
+        self.deliver(config=b"second", weights=weights)
 
     def test_yielding_lowers_the_priority_of_transfers_but_not_of_hooks(self):
         self.start()
