@@ -34,16 +34,22 @@ class YieldingSockets::Peer : public lt::peer_plugin, public std::enable_shared_
     void adjust() {
         lt::tcp::socket* const socket = is_sending_ ? internals::tcp_socket(connection_) : nullptr;
         const auto state = socket != nullptr ? tcp_state(socket->native_handle()) : std::nullopt;
-        if (!state || !state->is_sending) return set_sending(false);
+        if (!state) return set_sending(false);
         // Without an acknowledgement there is no new measurement.
-        if (std::exchange(acknowledged_, state->acknowledged_bytes) != state->acknowledged_bytes) {
-            const auto delay =
-                state->round_trip - host_->base_delay(connection_.remote().address(), state->min_round_trip);
+        if (const auto bytes =
+                state->acknowledged_bytes - std::exchange(acknowledged_, state->acknowledged_bytes);
+            bytes > 0) {
+            // Bursts delay each other, which raises the average on an idle link too. Single packets do not,
+            // and the kernel's tick is too long to measure the short queue that they wait in.
+            constexpr std::uint64_t kBurstBytes = 8 << 10;
+            const auto delay = (bytes >= kBurstBytes ? state->recent_round_trip : state->round_trip) -
+                               host_->base_delay(connection_.remote().address(), state->min_round_trip);
             const double window_rate = static_cast<double>(state->window_bytes) /
                                        std::chrono::duration<double>(state->round_trip).count();
             const auto rate = static_cast<std::uint64_t>(rate_.update(delay, window_rate, host_->senders_));
             ::setsockopt(socket->native_handle(), SOL_SOCKET, SO_MAX_PACING_RATE, &rate, sizeof rate);
         }
+        if (!state->is_sending) return set_sending(false);
         timer_.expires_after(std::max<policy::Duration>(policy::YieldingRate::kInterval, state->round_trip));
         timer_.async_wait([weak = weak_from_this()](const lt::error_code& cancelled) {
             if (const auto self = weak.lock(); self && !cancelled) self->adjust();

@@ -5,6 +5,8 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <algorithm>
+
 namespace shoal::client {
 
 std::optional<TcpState> tcp_state(int socket) {
@@ -12,8 +14,16 @@ std::optional<TcpState> tcp_state(int socket) {
     socklen_t size = sizeof info;
     if (getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || info.tcpi_rtt == 0)
         return std::nullopt;
-    return TcpState{std::chrono::microseconds(info.tcpi_rtt), std::chrono::microseconds(info.tcpi_min_rtt),
-                    std::uint64_t{info.tcpi_snd_cwnd} * info.tcpi_snd_mss, info.tcpi_bytes_acked,
+    const std::chrono::microseconds average(info.tcpi_rtt);
+    const std::chrono::microseconds last =
+        info.tcpi_unacked == 0 && info.tcpi_last_data_sent >= info.tcpi_last_ack_recv
+            ? std::chrono::milliseconds(info.tcpi_last_data_sent - info.tcpi_last_ack_recv)
+            : average;
+    return TcpState{average,
+                    std::min(average, last),
+                    std::chrono::microseconds(info.tcpi_min_rtt),
+                    std::uint64_t{info.tcpi_snd_cwnd} * info.tcpi_snd_mss,
+                    info.tcpi_bytes_acked,
                     info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0};
 }
 

@@ -8,7 +8,10 @@ namespace shoal::client {
 
 /// What the kernel knows about the sending side of a TCP connection.
 struct TcpState {
-    std::chrono::microseconds round_trip;
+    std::chrono::microseconds round_trip;  ///< the moving average
+    /// The round trip of the last packet, to within a tick of the kernel, if that is known and shorter.
+    /// Otherwise the average.
+    std::chrono::microseconds recent_round_trip;
     std::chrono::microseconds min_round_trip;
     std::uint64_t window_bytes;
     std::uint64_t acknowledged_bytes;

@@ -23,6 +23,13 @@ TEST(YieldingRate, FallsWhileAQueueLastsAndRecovers) {
     EXPECT_GT(settled_rate(rate, 1ms, 1), kLinkRate);
 }
 
+TEST(YieldingRate, IgnoresAQueueThatKeepsEmptying) {
+    YieldingRate rate;
+    for (int burst = 0; burst < 100; ++burst)
+        for (const Duration delay : {40ms, 20ms, 0ms})
+            EXPECT_GT(rate.update(delay, kLinkRate, 16), kLinkRate);
+}
+
 TEST(YieldingRate, MoreConnectionsTakeNoMoreAndNoneStops) {
     YieldingRate one;
     YieldingRate of_many;
