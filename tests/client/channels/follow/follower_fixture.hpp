@@ -6,6 +6,7 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -55,6 +56,11 @@ class ReleaseEngine : public FakeEngine {
         view.done_at = clock;
         view.state = TorrentState::kSeeding;
     }
+    std::string torrent_file(TorrentNumber number) const override {
+        return manifest_files.contains(number) ? manifest_files.at(number) : "";
+    }
+
+    std::map<TorrentNumber, std::string> manifest_files;
 };
 
 /// A follower of camera/latest with all that it asks for at hand. Its releases are single files, "v1" and so

@@ -327,6 +327,20 @@ TEST_F(BegunReleaseTest, ALongDownloadIsSkippedOnlyOnce) {
     EXPECT_THAT(follower->view().kept, ElementsAre(1, 3, 4));
 }
 
+TEST_F(BegunReleaseTest, IsAbandonedForAReleaseWhoseFilesAreHere) {
+    begin();
+    files.table.at(2).view.rate_down = 100;
+    follower->look();
+    ASSERT_EQ(std::exchange(wish, {}), release(3).release.name());
+    const std::string package = channel::write_package(release(3).release, release(3).manifest);
+    follower->compare_with(package, "the tracker");
+    EXPECT_FALSE(wish) << "without the current release's manifest, the whole size counts";
+    files.manifest_files[1] = folder / "first.torrent";
+    std::ofstream(files.manifest_files[1]) << release(1).manifest;
+    follower->compare_with(package, "the tracker");
+    EXPECT_EQ(wish, release(3).release.name());
+}
+
 TEST_F(BegunReleaseTest, IsAbandonedWithoutData) {
     begin();
     rest();
