@@ -100,7 +100,7 @@ spec:
       initContainers:
         # The kubelet creates a hostPath as root.
         - name: state-folder
-          image: shoal:0.5.0
+          image: shoal:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal
@@ -122,7 +122,7 @@ spec:
             - {name: state, mountPath: /var/lib/shoal}
       containers:
         - name: daemon
-          image: shoal:0.5.0
+          image: shoal:0.6.0
           imagePullPolicy: IfNotPresent
           command: [/usr/bin/shoal, daemon, --config, /etc/shoal/daemon.toml]
           args:
@@ -165,7 +165,7 @@ spec:
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
         - name: agent
-          image: shoal:0.5.0
+          image: shoal:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal
