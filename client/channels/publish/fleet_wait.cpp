@@ -296,9 +296,11 @@ void FleetWait::stop(const WaveProgress& bad) {
     change_.reason = exceptions_of(bad);
     if (change_.state == channel::Change::State::kFailed) {
         record();
+        const std::string cause = change_.action == channel::Change::Action::kRollback
+                                      ? "a rollback is not undone automatically"
+                                      : "there is no earlier release to go back to automatically";
         throw Error(kRolloutStopped, what, why,
-                    "there is no earlier release to go back to automatically; publish a corrected one, or "
-                    "name one with 'shoal rollback --release'");
+                    cause + "; publish a corrected release, or name another with 'shoal rollback --release'");
     }
     // Also after the deadline: a bad release must not stay because no tracker answers.
     try {

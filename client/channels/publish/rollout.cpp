@@ -12,6 +12,16 @@
 namespace shoal::client {
 namespace {
 
+std::string except_on(const WaveProgress& result) {
+    std::string text;
+    const auto add = [&text](std::size_t hosts, std::string_view kind) {
+        if (hosts > 0) text += (text.empty() ? " except on " : " and ") + count_of(hosts, kind);
+    };
+    add(result.failed.size(), "failed host");
+    add(result.skipped.size(), "silent host");
+    return text;
+}
+
 void require_releases(const ChannelState& state, const std::string& name) {
     // Who may not sign heads has left the channel's first releases at the trackers.
     if (state.current || (state.history.sequence == 0 && !state.history.releases.empty())) return;
@@ -93,11 +103,10 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
         if (step.decides && (i + 1 < waves.size() || options.soak.count() > 0)) wait.soak(options.soak);
     }
     wait.finish();
-    const std::size_t failed = wait.result().failed.size();
-    wait.report({"done",
-                 fmt::format("{} release {} is everywhere{}", name, options.release,
-                             failed == 0 ? "" : " except on " + count_of(failed, "failed host")),
-                 {}});
+    wait.report(
+        {"done",
+         fmt::format("{} release {} is everywhere{}", name, options.release, except_on(wait.result())),
+         {}});
 }
 
 }  // namespace shoal::client

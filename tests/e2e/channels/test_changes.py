@@ -57,6 +57,8 @@ class History(WaitingCase):
         (result,) = (event for event in events if event["event"] == "healthy")
         self.assertEqual((result["healthy"], result["skipped"], result["skipped_hosts"]), (1, 1, ["gone"]))
         self.assertIn("finished; skipped: gone", self.shoal("channel", "log", "camera/latest"))
+        self.assertIn("release 1 is everywhere except on 1 silent host; 1 skipped: gone",
+                      self.shoal("rollout", "camera/latest", 1, "--key", "camera.key", "--max-unavailable", "1"))
 
 
 class Publisher(WaitingCase):

@@ -137,7 +137,7 @@ class Previous(WaitingCase):
     def test_a_rollback_that_the_hosts_reject_fails(self):
         self.reject(2)
         self.publish_and_wait(3)
-        self.assertIn("too dark", self.roll_back("--release", "2", "--wait", code=STOPPED))
+        self.assertRegex(self.roll_back("--release", "2", "--wait", code=STOPPED), "too dark.*a rollback is not undone automatically")
         self.assert_runs(self.machine, 3)
 
     def test_a_new_host_that_rejects_the_head_takes_the_fleets_release(self):
