@@ -3,6 +3,21 @@
 #include <algorithm>
 
 namespace shoal::daemon {
+namespace {
+
+bool is_being_rolled_out(const channel::Head& head, const channel::ReleaseName& release) {
+    return head.staged() && release == head.newest();
+}
+
+/// The release to use instead of one whose switch has failed here; null: there is none.
+/// Later releases are left out, because a return of the fleet has withdrawn them.
+const LocalRelease* older_alternative(const Assignment& assignment, const LocalRelease& release) {
+    if (!release.has_failed || is_being_rolled_out(*assignment.head, release.name)) return nullptr;
+    return assignment.record.releases.last_healthy(release.name, assignment.root.publish_keys,
+                                                   release.name.number - 1);
+}
+
+}  // namespace
 
 std::optional<channel::ReleaseName> Assignment::due() const {
     if (head == nullptr) return std::nullopt;
@@ -14,8 +29,10 @@ std::optional<channel::ReleaseName> Assignment::goal() const {
     if (head != nullptr && begun) return begun;
     const auto assigned = due();
     if (!assigned || !gave_up()) return assigned;
-    if (const LocalRelease* const same = record.releases.find(*assigned); same != nullptr && same->healthy)
-        return assigned;  // see is_return()
+    if (const LocalRelease* const same = record.releases.find(*assigned)) {
+        if (same->healthy) return assigned;  // see is_return()
+        if (const LocalRelease* const older = older_alternative(*this, *same)) return older->name;
+    }
     if (const LocalRelease* const last = record.releases.last_healthy(*assigned, root.publish_keys))
         return last->name;
     return previous_rejected ? std::nullopt : stable();
@@ -42,12 +59,11 @@ std::optional<channel::ReleaseName> Assignment::substitute(const LocalRelease* c
 
 bool Assignment::is_return() const {
     const auto assigned = due();
-    if (!assigned || begun || (head->staged() && assigned == head->newest())) return false;
+    if (!assigned || begun || is_being_rolled_out(*head, *assigned)) return false;
     const LocalRelease* const release = record.releases.find(*assigned);
     if (release == nullptr || release->healthy) return release != nullptr;
-    // A release that has never worked here fails for a reason of its own, and an older one was not withdrawn.
-    const LocalRelease* const last = record.releases.last_healthy(*assigned, root.publish_keys);
-    if (release->has_failed && last != nullptr && last->name.number < assigned->number) return false;
+    // A release that has never worked here fails for a reason of its own.
+    if (older_alternative(*this, *release) != nullptr) return false;
     return std::ranges::any_of(record.releases.all(), [&](const LocalRelease& one) {
         return one.name.number > assigned->number && one.name != head->newest();
     });

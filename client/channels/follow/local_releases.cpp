@@ -34,7 +34,8 @@ const LocalRelease* LocalReleases::with_hash(std::string_view hash) const {
 }
 
 const LocalRelease* LocalReleases::last_healthy(const channel::ReleaseName& other,
-                                                const std::vector<channel::PublicKey>& publishers) const {
+                                                const std::vector<channel::PublicKey>& publishers,
+                                                std::int64_t max_number) const {
     const auto may_publish = [&](const std::string& name) {
         return name.empty() ||
                std::any_of(publishers.begin(), publishers.end(),
@@ -42,7 +43,7 @@ const LocalRelease* LocalReleases::last_healthy(const channel::ReleaseName& othe
     };
     return last_of([&](const LocalRelease& one) {
         return one.complete && one.healthy && one.used_at != 0 && one.name != other &&
-               may_publish(one.publisher);
+               one.name.number <= max_number && may_publish(one.publisher);
     });
 }
 

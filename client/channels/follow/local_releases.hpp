@@ -57,8 +57,10 @@ class LocalReleases {
     /// Of those that `fits`, the one that was switched to last; null where there is none.
     [[nodiscard]] const LocalRelease* last_of(const std::function<bool(const LocalRelease&)>& fits) const;
     /// The last healthy one but `other`, and but those of a publisher who is none any more.
+    /// @param max_number  later releases are left out
     [[nodiscard]] const LocalRelease* last_healthy(const channel::ReleaseName& other,
-                                                   const std::vector<channel::PublicKey>& publishers) const;
+                                                   const std::vector<channel::PublicKey>& publishers,
+                                                   std::int64_t max_number = INT64_MAX) const;
     [[nodiscard]] bool shares_folder(const LocalRelease& release) const;
 
     void use(LocalRelease& release);

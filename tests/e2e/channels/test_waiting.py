@@ -140,6 +140,16 @@ class Previous(WaitingCase):
         self.assertRegex(self.roll_back("--release", "2", "--wait", code=STOPPED), "too dark.*a rollback is not undone automatically")
         self.assert_runs(self.machine, 3)
 
+    def test_a_host_leaves_a_rollback_to_a_release_that_has_never_worked_there(self):
+        failing = self.host("failing", "--on-switch", self.script("switch", 'test "$SHOAL_HOOK_RELEASE" != 2'))
+        self.await_hosts("healthy", 2)
+        self.publish_and_wait(2, "--stop-at", "1")
+        self.publish_and_wait(3)
+        self.assertIn("release 2: 1 of 2 healthy", self.roll_back("--stop-at", "1"))
+        self.assert_runs(self.machine, 2)
+        wait_until(lambda: failing.view()["current"] == 1, "the release that has worked")
+        self.assert_runs(failing, 1)
+
     def test_a_new_host_that_rejects_the_head_takes_the_fleets_release(self):
         self.reject(2)
         self.reject(3)

@@ -77,7 +77,24 @@ TEST_F(FollowPlanTest, AReturnIsLeftOnlyForAnOlderReleaseAndIfItHasNeverWorkedHe
     record_.releases.find(named(2))->has_failed = true;
     EXPECT_FALSE(assignment_.is_return());
     use(3);
+    EXPECT_FALSE(assignment_.is_return());
+    record_.given_up = head_.sequence;
+    EXPECT_EQ(assignment_.goal(), named(1));
+    record_.releases.remove(named(1));
     EXPECT_TRUE(assignment_.is_return());
+}
+
+TEST_F(FollowPlanTest, ACanaryThatFailsWithAnOlderReleaseReturnsToTheLaterOneInUse) {
+    download(1);
+    use(1);
+    download(3);
+    use(3);
+    download(2).has_failed = true;
+    record_.labels = {"canary"};
+    head_.wave = channel::Wave{0, {"canary"}, named(3)};
+    record_.given_up = head_.sequence;
+    EXPECT_EQ(assignment_.due(), named(2));
+    EXPECT_EQ(assignment_.goal(), named(3));
 }
 
 TEST_F(FollowPlanTest, RejectingTheFleetsReleaseIsNoFailureOfTheStagedOne) {
