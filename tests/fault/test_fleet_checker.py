@@ -51,6 +51,19 @@ class Checks(ProgramTest):
         self.assert_violates(checker.NO_LOSS, history.failed, "v4", None)
         history.failed("v4", "v3")
 
+    def test_a_rollback_may_stay_only_after_an_undone_change(self):
+        history = History()
+        history.confirm("v1")
+        history.request("v2")  # no job waits for it
+        history.request("v3")
+        history.failed("v3", "v2")
+        history.confirm("v2")
+        history.rolled_back("v2")
+        for name in ("v4", "v2"):
+            history.request(name)
+            history.confirm(name)
+            self.assert_violates(checker.WITHDRAWN, history.rolled_back, name)
+
     def test_scripts(self):
         script = generate(7, 400)
         self.assertEqual(Script.parse(str(script)), generate(7, 400))

@@ -20,6 +20,7 @@ class History:
         self._attempts = {}  # by content, the hosts that have rejected it since a job last asked for it
         self._running = {}  # by host
         self._may_stay = False  # a release was staged or undone since `confirmed` first ran, so a rollback may stay there
+        self._undone_to = None  # the content to which the last change was undone
         self.has_returned = False  # since `confirmed`; a host may then be left with a release that it rejects
 
     def number(self, number, name, highest_before=0):
@@ -29,7 +30,7 @@ class History:
         self.releases[number] = name
 
     def request(self, name, only_host=None):
-        self.expected = None
+        self.expected = self._undone_to = None
         self._requested.add(name)
         self._permitted.add((name, only_host))
         self._withdrawn.pop(name, None)
@@ -47,7 +48,7 @@ class History:
         self._attempts.clear()
 
     def confirm(self, name):
-        self._may_stay = name == self.confirmed and (self._may_stay or bool(self._requested - {name}))
+        self._may_stay = name == self._undone_to or (name == self.confirmed and (self._may_stay or bool(self._requested - {name})))
         if name != self.confirmed:
             self.before = ({self.confirmed} | self._requested) - {name} if self.confirmed and name in self._requested else set()
         elif self.before:
@@ -71,6 +72,7 @@ class History:
                     f"{name} has failed, but the fleet does not return to {self.confirmed}")
             return
         self._check_return(target, ({self.confirmed} | self._requested) - {name} if self.confirmed else None)
+        self._undone_to = target
 
     def rolled_back(self, target):
         """None: the command has found no earlier release."""
