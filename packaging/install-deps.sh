@@ -23,7 +23,8 @@ tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy pr
     git jq tzdata shellcheck pyflakes3 openssh-server openssh-client
     aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
     sudo nftables strace e2fsprogs xfsprogs btrfs-progs docker-registry skopeo podman
-    ffmpeg minisign casync rsync bindfs python3-fusepy python3-pip python3-wheel nginx-light librsvg2-bin gnuplot-nox redis-server groff-base mandoc zsh fish)
+    ffmpeg minisign casync rsync bindfs python3-fusepy python3-pip python3-setuptools python3-wheel
+    nginx-light librsvg2-bin gnuplot-nox redis-server groff-base mandoc zsh fish)
 # Docker's own packages conflict with Debian's.
 command -v containerd >/dev/null || tests+=(containerd)
 command -v dockerd >/dev/null || tests+=(docker.io)
