@@ -62,6 +62,7 @@ _VARIES = [
     (re.compile(r'responded: "(\w+)"'), r"responded: \1"),  # Transmission 4 prints no quotes.
     (re.compile(rf"(\d blobs?, .*) of {_NUMBER} [KMGT]iB$"), r"\1 of SIZE"),  # The mirror's limit follows the disk.
     (re.compile(r"\b\d+ allowed"), "N allowed"),
+    (re.compile(r"^ok +"), "ok "),  # That column of `doctor` is wider if it warns about the system's libtorrent.
     (re.compile(r',"(eta|slow|slow_why|stalled)":("[^"]*"|[\d.]+)'), ""),
     (re.compile(r'"(elapsed|rate|rate_down|rate_up|percent|pieces_done|bytes_done|downloaded|uploaded|peers|seeds|leechers)":'
                 rf"{_NUMBER}"), r'"\1":N'),
