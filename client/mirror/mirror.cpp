@@ -133,8 +133,8 @@ void Mirror::answer(Exchange& client) {
     BlobResponse response(client, *request, context_);
     BlobHandle handle;
     const auto open = [&] {
-        if (!response.is_excerpt() || cache_.has_complete(remote.id))
-            handle = cache_.open(remote, std::chrono::steady_clock::now());
+        const TimePoint now = std::chrono::steady_clock::now();
+        if (!response.is_excerpt() || cache_.has_complete(remote.id, now)) handle = cache_.open(remote, now);
     };
     if (!request->may_share)
         log::warning("a private blob is cached and shared only in a closed fleet",

@@ -125,7 +125,8 @@ daemon::BlobRemoval BlobCache::remove(const std::string& digest) {
     return keys.empty() ? daemon::BlobRemoval::kUnknown : daemon::BlobRemoval::kRemoved;
 }
 
-bool BlobCache::has_complete(const BlobId& id) const {
+bool BlobCache::has_complete(const BlobId& id, TimePoint now) {
+    work(now);  // the blob's first reader may have finished before the cache has noticed
     const auto found = entries_.find(id.key());
     return found != entries_.end() && found->second.is_complete();
 }

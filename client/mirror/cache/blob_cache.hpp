@@ -23,7 +23,7 @@ class BlobCache {
     /// Returns an empty handle if the blob does not fit or the disk fails.
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
     daemon::BlobRemoval remove(const std::string& digest);
-    [[nodiscard]] bool has_complete(const BlobId& id) const;
+    [[nodiscard]] bool has_complete(const BlobId& id, TimePoint now);
     [[nodiscard]] std::vector<daemon::AuditItem> audit_items();
     [[nodiscard]] std::uint64_t damaged_pieces() const { return context_.counters->damaged_pieces; }
     /// Ends all downloads, and keeps the files.
