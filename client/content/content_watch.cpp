@@ -89,6 +89,24 @@ std::optional<FileStamp> ContentWatch::stamp(const std::string& path, bool follo
     return now;
 }
 
+void ContentWatch::move_to(const std::filesystem::path& new_root,
+                           const std::function<bool(const std::string&)>& stays) {
+    root_ = new_root.string();
+    for_each_index(files_.size(), [&](std::size_t at) {
+        if (stays(files_[at].path)) files_[at].stamp = stamp(on_disk(files_[at]));
+    });
+}
+
+void ContentWatch::extend_back_to(const ContentWatch& earlier) {
+    auto next = earlier.files_.begin();
+    for (File& file : files_) {
+        if (next == earlier.files_.end() || next->path != file.path) continue;
+        if (next->stamp && (!file.stamp || file.stamp->size_and_time() != next->stamp->size_and_time()))
+            file.stamp = next->stamp;
+        ++next;
+    }
+}
+
 bool ContentWatch::is_unchanged(std::size_t file, const std::string& path) const {
     return file < marked_ && files_[file].stamp && files_[file].stamp == stamp(path, true);
 }

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -38,6 +39,13 @@ class ContentWatch {
                  bool directories = false);
     /// Starts from the state that the walk of `path` saw, without reading it again.
     ContentWatch(const manifest::Walk& walk, const std::filesystem::path& path);
+
+    /// Prepares for a rename of the files to `new_root`. Where `stays` holds for a path, the file that is
+    /// already there is watched instead.
+    void move_to(const std::filesystem::path& new_root, const std::function<bool(const std::string&)>& stays);
+    /// Makes changed() also report the files that have another size or mtime than at the start of `earlier`.
+    /// @param earlier  has some or all of the same files, in the same order
+    void extend_back_to(const ContentWatch& earlier);
 
     /// The first file that is not as it was, and what is seen of that ("/srv/model.bin was written to");
     /// empty: none. Goes on where the last call ended.

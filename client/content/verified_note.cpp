@@ -10,7 +10,6 @@
 #include <optional>
 #include <string_view>
 
-#include "client/content/content_watch.hpp"
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -26,9 +25,8 @@ constexpr const char* kAttribute = "user.shoal.verified";
 constexpr std::int64_t kNoting = 1'000'000'000;  // nanoseconds
 
 /// What the note says, apart from when it was made.
-std::string facts_of(const manifest::Manifest& manifest, const fs::path& content) {
-    return fmt::format("{} {:x} {}", manifest.info_hash(), ContentWatch(manifest, content).mark(),
-                       boot_of_machine());
+std::string facts_of(const manifest::Manifest& manifest, const ContentWatch& files) {
+    return fmt::format("{} {:x} {}", manifest.info_hash(), files.mark(), boot_of_machine());
 }
 
 /// Returns the latest ctime of the files, or nothing if one is missing.
@@ -64,10 +62,15 @@ bool is_current_boot(const std::string& boot) {
 }
 
 void note_verified(const manifest::Manifest& manifest, const fs::path& content) {
+    note_verified(manifest, content, ContentWatch(manifest, content));
+}
+
+void note_verified(const manifest::Manifest& manifest, const fs::path& content,
+                   const ContentWatch& verified) {
     // Setting the attribute changes the ctime of a single file, so the note has to predict that time.
     const std::int64_t margin_ns = manifest.single_file ? 10'000'000 : 0;
     constexpr int kMaxTries = 5;
-    const std::string facts = facts_of(manifest, content);
+    const std::string facts = facts_of(manifest, verified);
     for (int tries = 0; tries < kMaxTries; ++tries) {
         const std::int64_t noted_ns = last_change(manifest, content).value_or(0) + margin_ns - kNoting;
         const std::string note = fmt::format("{} {}", noted_ns, facts);
@@ -86,7 +89,8 @@ bool is_noted_verified(const manifest::Manifest& manifest, const fs::path& conte
     const auto [end, error] = std::from_chars(note.data(), note.data() + note.size(), noted_ns);
     if (error != std::errc{}) return false;
     const std::string_view facts = note.substr(static_cast<std::size_t>(end - note.data()));
-    return facts == " " + facts_of(manifest, content) && !written_since(noted_ns, manifest, content);
+    return facts == " " + facts_of(manifest, ContentWatch(manifest, content)) &&
+           !written_since(noted_ns, manifest, content);
 }
 
 }  // namespace shoal::client

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <string>
 
+#include "client/content/content_watch.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
@@ -15,6 +16,9 @@ bool is_current_boot(const std::string& boot);
 /// Notes at content that was verified and has just got its place that this is so: in the extended attribute
 /// `user.shoal.verified` of its file or folder. Where the file system takes none, nothing is noted.
 void note_verified(const manifest::Manifest& manifest, const std::filesystem::path& content);
+/// The same for the files as they were at the start of `verified`. A write since then voids the note.
+void note_verified(const manifest::Manifest& manifest, const std::filesystem::path& content,
+                   const ContentWatch& verified);
 
 /// Was that noted for this torrent, and did nobody write to the content since? A copy of it, and content from
 /// before the machine was started anew, which may not have reached the disk, are not believed.

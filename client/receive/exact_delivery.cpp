@@ -147,6 +147,11 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
     }
     // The copies in NAME.old must be as safe as the files that they stand for.
     if (options.sync || (plan.keeps_old && !unchanged.empty())) staging.sync();
+    ContentWatch verified(files, staged);
+    verified.move_to(path(), [&](const std::string& file) {
+        return whole ? !plan.replaces(file)
+                     : unchanged.contains(file) && can_stay(staged, path(), file, unchanged);
+    });
     if (options.before_rename) options.before_rename();
     if (repair) {
         staging.keep_stray_files(record_.name);
@@ -158,7 +163,8 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
         staging.deliver(record_.name, old, options.durable);
     else
         staging.update(record_.name, plan);
-    if (whole && options.note_verified) note_verified(manifest, path());
+    if (whole && options.note_verified) note_verified(manifest, path(), verified);
+    if (options.after_rename) options.after_rename(std::move(verified));
     return true;
 }
 

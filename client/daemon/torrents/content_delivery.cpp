@@ -137,6 +137,9 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts,
     if (awaits_comparison(torrent, facts, flushing)) return false;
     if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
     if (torrent.record.is_repair()) options.superseded = parts_.places.files_of_other_owners(torrent);
+    options.after_rename = [&](client::ContentWatch verified) {
+        torrent.delivered_files = std::make_unique<client::ContentWatch>(std::move(verified));
+    };
     return torrent.transfer.deliver(facts, std::move(options));
 }
 

@@ -221,6 +221,7 @@ void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& fact
     torrent.watch =
         std::make_unique<client::ContentWatch>(torrent.destination.wanted(facts), torrent.destination.path(),
                                                torrent.record.role == TorrentRole::kRelease);
+    if (const auto delivered = std::move(torrent.delivered_files)) torrent.watch->extend_back_to(*delivered);
     torrent.last_watch.reset();
     torrent.damage.clear();
     torrent.trusted_by_mark = false;

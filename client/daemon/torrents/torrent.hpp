@@ -105,6 +105,8 @@ class Torrent {
     std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
+    /// From a delivery until `watch` starts: the files as they were before other programs could see them.
+    std::unique_ptr<client::ContentWatch> delivered_files;
     /// For a source that was just added: an earlier one, whose unchanged files need not be read.
     std::shared_ptr<const client::EarlierRelease> earlier_source;
 

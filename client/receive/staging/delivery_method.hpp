@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "client/content/content_watch.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 #include "client/receive/update/tree_comparison.hpp"
 
@@ -19,6 +20,8 @@ struct DeliveryOptions {
     /// Is called after the slow steps, while the staged files still have their sizes and times of
     /// modification.
     std::function<void()> before_rename{};
+    /// ExactDelivery calls this with the delivered files as they were before other programs could see them.
+    std::function<void(ContentWatch)> after_rename{};
     manifest::CreateProgressFunction progress{};
     std::string_view manifest_bytes{};
     /// The result of find_unchanged_files(), for a caller that must not wait for it; may be null.

@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "client/content/verified_note.hpp"
 #include "client/receive/stored_destination.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -60,6 +61,27 @@ TEST_F(DestinationTest, ContinuesAnInterruptedCopyAndKeepsDownloadedPieces) {
     write(staged("extra"), "x");
     EXPECT_THAT(reuse(folder / "old"), testing::ElementsAre(true, true, true));
     EXPECT_FALSE(fs::exists(staged("extra")));
+}
+
+TEST_F(DestinationTest, NotesTheFilesThatAnUpdateLeavesInPlaceAsVerified) {
+    write(folder / "to/show/a", "12");
+    write(folder / "to/show/b", "x");
+    const auto kept = stamp_of(folder / "to/show/a").value().inode;
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    destination.allow_replacing();
+    ASSERT_TRUE(destination.deliver(parsed, {.note_verified = true}));
+    EXPECT_EQ(stamp_of(folder / "to/show/a").value().inode, kept);
+    EXPECT_TRUE(is_noted_verified(parsed, destination.path()));
+}
+
+TEST_F(DestinationTest, DoesNotNoteAFileAsVerifiedThatIsWrittenToDuringTheRename) {
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    last_write_time(staged("b"), last_write_time(staged("b")) - std::chrono::seconds(1));
+    ASSERT_TRUE(destination.deliver(
+        parsed, {.note_verified = true, .before_rename = [&] { write(staged("b"), "x"); }}));
+    EXPECT_FALSE(is_noted_verified(parsed, destination.path()));
 }
 
 TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {

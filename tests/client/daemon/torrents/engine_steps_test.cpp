@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include <cerrno>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -144,6 +145,22 @@ TEST_F(EngineSteps, LeadCompleteContentToItsName) {
     EXPECT_EQ(engine_->view(number).done_at, 0) << "the swarm does not know the new place yet";
     engine_->handle(client::ContentMoved{1, downloads_});
     EXPECT_EQ(engine_->view(number).done_at, 1'800'000'000);
+}
+
+TEST_F(EngineSteps, NoticeAWriteRightAfterTheRename) {
+    const TorrentNumber number = add();
+    deliver(1);
+    const std::filesystem::path file = downloads_ / "show/b";
+    const auto delivered_at = last_write_time(file);
+    std::ofstream(file) << std::string(kFileBytes, 'x');
+    last_write_time(file, delivered_at + std::chrono::seconds(1));
+    engine_->handle(client::ContentMoved{1, downloads_});
+    engine_->tick();
+    EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting);
+    engine_->handle(client::ContentChecked{1});
+    say(1, client::TorrentActivity::State::kDownloading);
+    EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("show/b was written to"));
+    EXPECT_EQ(read_file(file, 1 << 20), std::string(kFileBytes, 'x'));
 }
 
 TEST_F(EngineSteps, SaveNothingOfATorrentThatComesBackAsItWas) {
