@@ -127,7 +127,10 @@ def main():
                                              for call, argument in (("chmod", 1), ("fchmod", 1), ("fchmodat", 2))])
     if calls:
         load_filter(seccomp, REFUSE, ALLOW, [(call, None) for call in calls])
-    os.execve(program, asked.command, {**os.environ, "HOME": asked.home})
+    # A sanitizer cannot write a report to the read-only root. The leak check needs ptrace, which the unit forbids.
+    sanitizers = {name: f"{os.environ[name]}:log_path=stderr:detect_leaks={int(not calls)}"
+                  for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS") if name in os.environ}
+    os.execve(program, asked.command, {**os.environ, **sanitizers, "HOME": asked.home})
 
 
 if __name__ == "__main__":
