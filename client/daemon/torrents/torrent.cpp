@@ -67,9 +67,10 @@ manifest::Match Torrent::match() const {
     if (record.role == TorrentRole::kRelease || (record.may_replace() && !record.is_repair()))
         return record.wants_all() ? Match::kExact : Match::kTree;
     // A user who changes a mode or a link after the download does not stop the seeding by that.
-    const bool asked = doubt_.asked_by_user ||
-                       (trouble == TroubleKind::kLocal && trouble_reason == TroubleReason::kPlaceTaken);
-    return record.done_at == 0 || asked ? Match::kTree : Match::kBytes;
+    // Content that has failed a check must pass the stricter one, whoever asked for the first.
+    const bool failed = trouble == TroubleKind::kLocal && (trouble_reason == TroubleReason::kPlaceTaken ||
+                                                           trouble_reason == TroubleReason::kContentChanged);
+    return record.done_at == 0 || doubt_.asked_by_user || failed ? Match::kTree : Match::kBytes;
 }
 
 bool Torrent::checking() const {

@@ -163,6 +163,27 @@ TEST_F(EngineSteps, NoticeAWriteRightAfterTheRename) {
     EXPECT_EQ(read_file(file, 1 << 20), std::string(kFileBytes, 'x'));
 }
 
+TEST_F(EngineSteps, RepairAModeThatWasVerifiedWhileItsChangeWasBeingChecked) {
+    AddRequest request;
+    request.manifest = manifest();
+    request.manifest.insert(request.manifest.find("6:length"), "4:attr1:x");
+    const TorrentNumber number = engine_->add(request).number;
+    deliver(1);
+    engine_->handle(client::ContentMoved{1, downloads_});
+    // The new mtime shows the change even within one tick of the file system's clock.
+    const std::filesystem::path file = downloads_ / "show/a";
+    permissions(file, std::filesystem::perms::owner_read);
+    last_write_time(file, last_write_time(file) + std::chrono::seconds(1));
+    engine_->tick();
+    engine_->verify(number);
+    engine_->handle(client::ContentChecked{1});
+    // The session reports the end of the check, and then the pause.
+    for (int report = 0; report < 2; ++report) say(1, client::TorrentActivity::State::kFinished);
+    EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("should be executable"));
+    engine_->start(number);
+    EXPECT_FALSE(swarm_->torrents.contains(1)) << "the repair downloads into a staging directory";
+}
+
 TEST_F(EngineSteps, SaveNothingOfATorrentThatComesBackAsItWas) {
     add();
     deliver(1);
