@@ -61,10 +61,6 @@ bool is_current_boot(const std::string& boot) {
     return !boot.empty() && boot == boot_of_machine();
 }
 
-void note_verified(const manifest::Manifest& manifest, const fs::path& content) {
-    note_verified(manifest, content, ContentWatch(manifest, content));
-}
-
 void note_verified(const manifest::Manifest& manifest, const fs::path& content,
                    const ContentWatch& verified) {
     // Setting the attribute changes the ctime of a single file, so the note has to predict that time.

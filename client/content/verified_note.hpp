@@ -15,8 +15,7 @@ bool is_current_boot(const std::string& boot);
 
 /// Notes at content that was verified and has just got its place that this is so: in the extended attribute
 /// `user.shoal.verified` of its file or folder. Where the file system takes none, nothing is noted.
-void note_verified(const manifest::Manifest& manifest, const std::filesystem::path& content);
-/// The same for the files as they were at the start of `verified`. A write since then voids the note.
+/// The note describes the files as they were at the start of `verified`, so a write since then voids it.
 void note_verified(const manifest::Manifest& manifest, const std::filesystem::path& content,
                    const ContentWatch& verified);
 

@@ -311,11 +311,13 @@ bool Replacement::delete_in_place() {
 
 void Replacement::update_record(WorkDirectory& work, std::string_view manifest_bytes) const {
     if (manifest_.single_file) {
+        // The watch starts before the comparison, so that a write after it voids the note.
+        const ContentWatch verified(manifest_, destination_);
         const auto now = link_status(destination_);
         if (now && existing_.is_right(listing_.at("")) &&
             survey_.present.front()->stamp == FileStamp::of(*now) &&
             !is_noted_verified(manifest_, destination_))
-            note_verified(manifest_, destination_);
+            note_verified(manifest_, destination_, verified);
         return;
     }
     FileSet record;

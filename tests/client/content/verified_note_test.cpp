@@ -29,6 +29,7 @@ class VerifiedNoteTest : public testing::Test {
             std::ofstream(content_ / name) << "abc";
         }
     }
+    void write_note() const { note_verified(manifest_, content_, ContentWatch(manifest_, content_)); }
     [[nodiscard]] bool noted_now() const { return is_noted_verified(manifest_, content_); }
 
     const test::TemporaryFolder folder_;
@@ -38,24 +39,24 @@ class VerifiedNoteTest : public testing::Test {
 
 TEST_F(VerifiedNoteTest, IsBelievedForThisTorrentAlone) {
     EXPECT_FALSE(noted_now());
-    note_verified(manifest_, content_);
+    write_note();
     EXPECT_TRUE(noted_now());
     manifest_.info_hash_v1 = std::string(40, 'b');
     EXPECT_FALSE(noted_now());
 }
 
 TEST_F(VerifiedNoteTest, IsNotBelievedOfFilesThatChanged) {
-    note_verified(manifest_, content_);
+    write_note();
     std::ofstream(content_ / "two") << "abd";
     EXPECT_FALSE(noted_now());
-    note_verified(manifest_, content_);
+    write_note();
     fs::remove(content_ / "one");
     EXPECT_FALSE(noted_now());
 }
 
 TEST_F(VerifiedNoteTest, IsNotBelievedOfFilesThatWereTouchedAfterIt) {
     constexpr const char* kAttribute = "user.shoal.verified";
-    note_verified(manifest_, content_);
+    write_note();
     std::string note(500, ' ');
     const ssize_t size = ::getxattr(content_.c_str(), kAttribute, note.data(), note.size());
     ASSERT_GT(size, 0);
@@ -69,7 +70,7 @@ TEST_F(VerifiedNoteTest, IsNotBelievedOfFilesThatWereTouchedAfterIt) {
 }
 
 TEST_F(VerifiedNoteTest, DoesNotHoldForACopy) {
-    note_verified(manifest_, content_);
+    write_note();
     const fs::path copy = folder_ / "copy";
     fs::copy(content_, copy, fs::copy_options::recursive);
     EXPECT_FALSE(is_noted_verified(manifest_, copy));
