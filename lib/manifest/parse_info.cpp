@@ -11,6 +11,7 @@
 #include "common/base/digest.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
+#include "hashing/algorithm.hpp"
 #include "manifest/decode.hpp"
 #include "manifest/parse_files.hpp"
 #include "manifest/path_rules.hpp"
