@@ -215,8 +215,8 @@ std::optional<WaveProgress> FleetWait::poll() {
     });
     if (!hosts.empty())
         throw Error(ExitCode::kRefused, title_,
-                    fmt::format("hosts have another head with sequence {}, which the trackers have lost: {}",
-                                change_.sequence, host_names(hosts, false)),
+                    fmt::format("hosts already have another head with sequence {}: {}", change_.sequence,
+                                host_names(hosts, false)),
                     "publish again");
     const bool all_failed = progress.hosts > 0 && progress.failed.size() == progress.hosts;
     if (all_failed || limit_.exceeded(progress.failed.size(), progress.hosts)) stop(progress);
