@@ -116,12 +116,18 @@ class Transfers:
     def _remove(self, machine, name, job, repair=False):
         yield from self._seed(name)
         self._confirmed.discard((machine, name))
-        for other in job.concurrent:  # `wait` would wait for the download to be added again
-            if other.kind == "add":
-                other.cancel()
+        self._cancel_adds(job)
         yield from job.run(machine, "remove", self.info_hashes[name], "--delete-content")
         if job.code == 0 and "deleted" in job.output and all(other.cancelled for other in job.concurrent) and not machine.lost_files:
             require(not machine.path(f"{DOWNLOADS}/{name}").exists(), TRUTH, f"{job} has not deleted {name}")
+        self._cancel_adds(job)  # those that have started meanwhile
+
+    @staticmethod
+    def _cancel_adds(removal):
+        """Their `wait` would wait for the download to be added again."""
+        for other in removal.concurrent:
+            if other.kind == "add" and not other.cancelled:
+                other.cancel()
 
     @action
     def pull(self, hosts, name):
