@@ -50,6 +50,9 @@ class LostTracker(FleetCase):
     def test_a_rejected_release_is_no_way_back(self):
         self.play_in_turn("publish v2-all-check operator nowait", "lose-tracker; stage v3", "rollback ci nowait")
 
+    def test_hosts_ignore_a_number_that_is_used_again_while_the_tracker_is_down(self):
+        self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait", "expect v3", "publish v4", "expect v4")
+
 
 class WayBack(FleetCase):
     def test_staging_does_not_hide_that_hosts_have_rejected_a_release(self):

@@ -52,6 +52,11 @@ class Releases:
         ran = yield from self._run(job, place, "publish", NAME, self._testbed.source(machine, name), "--no-dht", *machine.network_options(), *options)
         number = _last_number(r"published: \S+ release (\d+)", job.output)
         require(number or job.code != 0, TRUTH, f"{job} succeeded without a release")
+        if "continuing from the last head" in job.output and self._history.releases.get(number, name) != name:
+            # Without a tracker, the job cannot know that another machine has used the number. No host may switch to it.
+            require(job.code != 0 or (set(options) <= {"--staged"} and "publish it again" in job.output), TRUTH,
+                    f"{job} succeeded with the number of {self._history.releases[number]}")
+            return None, ran
         if number and "no tracker" not in job.output:
             self._history.number(number, name, 0 if job.concurrent or "already" in job.output else highest)
             self._channel.has_valid_head = True
@@ -66,8 +71,9 @@ class Releases:
     def _publish(self, name, who, mode, job):
         place = yield from self._begin(who)
         self._history.request(name)
-        _, ran = yield from self._publish_content(job, place, name, *_MODES[mode])
-        self._conclude(job, name, mode, ran)
+        number, ran = yield from self._publish_content(job, place, name, *_MODES[mode])
+        if number or job.code != 0:
+            self._conclude(job, name, mode, ran)
 
     @action
     def stage(self, name, who="operator"):
@@ -100,7 +106,7 @@ class Releases:
 
     def _canary(self, name, waves, who, mode, job):
         yield from self._stage(name, who, mode, job)
-        if job.code == 0:
+        if job.code == 0 and self._staged:
             yield from self._rollout(self._staged, waves, who, mode, job)
 
     @action
