@@ -75,6 +75,9 @@ class UnfinishedJobs(FleetCase):
     def test_hosts_get_the_stable_release_and_the_next_job_goes_on(self):
         self.play_in_turn(self.UNSERVED.format("v2"), "add-host node3; delete node1 releases large", "canary v3 50%,100%")
 
+    def test_a_release_that_does_not_fit_does_not_fail_its_correction(self):
+        self.play_in_turn("publish v2-all-size operator nowait", "canary v3 50%,100%", "expect v3")
+
 
 class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):

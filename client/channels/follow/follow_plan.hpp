@@ -40,6 +40,8 @@ struct Assignment {
     [[nodiscard]] bool wants(const channel::ReleaseName& release) const;
     /// Whether it lacks both the due release and a staged one.
     [[nodiscard]] bool has_two_downloads() const;
+    /// Whether it downloads another release first, and turns to the head's release if that fails.
+    [[nodiscard]] bool postpones_newest() const { return begun || (has_two_downloads() && !unserved); }
     /// Whether the head's release is here completely.
     [[nodiscard]] bool has_newest() const { return head != nullptr && has(head->newest()); }
     [[nodiscard]] bool has(const channel::ReleaseName& release) const;

@@ -68,10 +68,10 @@ void Follower::guarded(const std::function<void()>& what) {
     }
 }
 
-void Follower::make_room(const std::string& why, std::uint64_t missing) {
+void Follower::make_room(const std::string& why, std::uint64_t missing, bool fails_host) {
     try {
         const std::int64_t now = calls_.engine().now();
-        const bool retries = space_.make_room(why, missing, record_.folder, kept_,
+        const bool retries = space_.make_room(why, missing, fails_host, record_.folder, kept_,
                                               std::bind_front(&Assignment::wants, assignment()), now);
         changed();
         if (retries) return fetch_.retry_soon();
@@ -293,8 +293,10 @@ void Follower::take_release(const channel::SignedRelease& release, const std::ve
 }
 
 bool Follower::poll_download() {
-    if (!fetch_.look()) make_room(std::string(fetch_.trouble()), fetch_.missing_space());
-    if (fetch_.downloads() && !space_.failure().empty()) {
+    if (!fetch_.look())
+        make_room(std::string(fetch_.trouble()), fetch_.missing_space(),
+                  !assignment().postpones_newest() || fetch_.fills_disk() != nullptr);
+    if (fetch_.downloads() && space_.blocks_download()) {
         space_.end();
         calls_.changed(*this);
     }
@@ -324,7 +326,9 @@ void Follower::compare_with(std::string_view package, std::string_view source) {
 }
 
 void Follower::handle_stalled_download() {
-    if (begun_ || (!fetch_.is_unserved() && space_.failure().empty())) return;
+    if (begun_ || (!fetch_.is_unserved() && !space_.blocks_download())) return;
+    const bool alternates = assignment().has_two_downloads();
+    if (alternates) unserved_ = !unserved_;
     const LocalRelease* const last = record_.told ? record_.releases.find(*record_.told) : nullptr;
     if (last != nullptr && last->name != assignment().goal() &&
         (!last->complete || kept_.was_changed(*last)) && may_repair(*last)) {
@@ -332,9 +336,7 @@ void Follower::handle_stalled_download() {
         if (last->complete) reopen(*last);
     } else if (const auto substitute = assignment().substitute(kept_.current())) {
         begun_ = substitute;
-    } else if (assignment().has_two_downloads()) {
-        unserved_ = !unserved_;
-    } else {
+    } else if (!alternates) {
         return;
     }
     step();

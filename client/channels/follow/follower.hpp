@@ -112,7 +112,7 @@ class Follower {
     void save();
     /// @param why  of an attempt that has found the disk full
     /// @param missing  see SpaceShortage::make_room()
-    void make_room(const std::string& why, std::uint64_t missing);
+    void make_room(const std::string& why, std::uint64_t missing, bool fails_host = true);
     void keep_reserve(std::int64_t now);
     void tidy(std::size_t keep);
     /// An older release that is on its way would cost the new one time. It stays until the new one is known:

@@ -22,8 +22,9 @@ bool SpaceShortage::keep_reserve(unsigned percent, std::uint64_t incoming, KeptR
     return true;
 }
 
-bool SpaceShortage::make_room(const std::string& why, std::uint64_t missing, const std::string& directory,
-                              KeptReleases& kept, const KeptReleases::Wanted& wanted, std::int64_t now) {
+bool SpaceShortage::make_room(const std::string& why, std::uint64_t missing, bool fails_host,
+                              const std::string& directory, KeptReleases& kept,
+                              const KeptReleases::Wanted& wanted, std::int64_t now) {
     if (is_freeing(now)) return true;
     // The daemon's state may be on another disk, and the previous release would not help that one.
     const bool is_own_disk = why.find(directory) != std::string::npos;
@@ -31,6 +32,8 @@ bool SpaceShortage::make_room(const std::string& why, std::uint64_t missing, con
         deleted_at_ = now;
         return true;
     }
+    blocks_download_ = true;
+    if (!fails_host) return false;
     // Reports have little room, so they begin with the reason instead of the path.
     const std::size_t reason = why.find("No space left");
     failure_ = is_own_disk && reason != std::string::npos ? why.substr(reason) : why;

@@ -39,6 +39,11 @@ class ReleaseEngine : public FakeEngine {
         torrent.view.state = TorrentState::kDownloading;
         return {number, false};
     }
+    /// The daemon does not throw if a torrent still does not fit, but leaves it with its error.
+    std::vector<std::string> start(TorrentNumber number) override {
+        if (table.at(number).view.missing_space > 0) return {};
+        return FakeEngine::start(number);
+    }
     /// What peers would tell of a magnet link to the first release.
     static manifest::Manifest linked(const std::string& magnet) {
         constexpr std::size_t kDigits = 40;

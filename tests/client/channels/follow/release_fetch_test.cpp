@@ -59,6 +59,67 @@ TEST_F(ReleaseFetchTest, MakesRoomWhereThereIsNoneForWhatIsFetched) {
     EXPECT_THAT(follower->view().kept, ElementsAre(2, 3));
 }
 
+/// The host runs release 1, and has asked for the manifest of release 2, which is too large for its disk.
+class TooLargeReleaseTest : public FollowerTest {
+  protected:
+    TooLargeReleaseTest() {
+        start();
+        say(head(1, 1));
+        serve();
+        say(head(2, 2));
+    }
+    TorrentNumber begin_download(std::int64_t number) {
+        EXPECT_EQ(std::exchange(wish, {}), release(number).release.name());
+        follower->take_package(channel::write_package(release(number).release, release(number).manifest),
+                               "the tracker");
+        return files.table.rbegin()->first;
+    }
+    void find_too_large(std::int64_t number) {
+        TorrentView& torrent = files.table.at(begin_download(number)).view;
+        torrent.trouble = TroubleKind::kLocal;
+        torrent.trouble_reason = TroubleReason::kDiskFull;
+        torrent.missing_space = 1U << 30;
+        torrent.trouble_text = "No space left for release " + std::to_string(number);
+        follower->look();
+    }
+    void stage_third() {
+        channel::Head staged = head(3, 3);
+        staged.wave = channel::Wave{0, {}, release(2).release.name()};
+        say(staged);
+    }
+};
+
+TEST_F(TooLargeReleaseTest, DoesNotFailAStagedCorrection) {
+    find_too_large(2);
+    EXPECT_EQ(state(), "failed");
+    stage_third();
+    EXPECT_EQ(state(), "fetching");
+    rest();
+    EXPECT_EQ(state(), "fetching");
+    files.complete(begin_download(3));
+    follower->look();
+    follower->written_out();
+    EXPECT_EQ(state(), "fetched");
+}
+
+TEST_F(TooLargeReleaseTest, AStagedReleaseThatIsAlsoTooLargeKeepsItsFailure) {
+    find_too_large(2);
+    stage_third();
+    rest();
+    find_too_large(3);
+    EXPECT_EQ(state(), "failed");
+    rest();
+    EXPECT_EQ(state(), "failed");
+    EXPECT_EQ(follower->view().why, "No space left for release 3");
+}
+
+TEST_F(TooLargeReleaseTest, DoesNotFailTheReleaseThatHasSupersededIt) {
+    say(head(3, 3));
+    find_too_large(2);
+    EXPECT_EQ(state(), "fetching");
+    EXPECT_EQ(wish, release(3).release.name());
+}
+
 TEST_F(ReleaseFetchTest, CopiesWhatTheDaemonHasElsewhere) {
     start();
     AddRequest publishers;
