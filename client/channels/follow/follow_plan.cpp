@@ -12,7 +12,9 @@ bool is_being_rolled_out(const channel::Head& head, const channel::ReleaseName& 
 /// The release to use instead of one whose switch has failed here; null: there is none.
 /// Later releases are left out, because a return of the fleet has withdrawn them.
 const LocalRelease* older_alternative(const Assignment& assignment, const LocalRelease& release) {
-    if (!release.has_failed || is_being_rolled_out(*assignment.head, release.name)) return nullptr;
+    if (!assignment.record.failed_switches.contains(release.name.number) ||
+        is_being_rolled_out(*assignment.head, release.name))
+        return nullptr;
     return assignment.record.releases.last_healthy(release.name, assignment.root.publish_keys,
                                                    release.name.number - 1);
 }

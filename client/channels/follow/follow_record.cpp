@@ -56,7 +56,6 @@ json release_json(const LocalRelease& release) {
              {"root", encode_base64(release.root)}, {"single_file", release.single_file},
              {"complete", release.complete},        {"healthy", release.healthy},
              {"used_at", release.used_at},          {"adopted", release.adopted}};
-    if (release.has_failed) out["has_failed"] = true;
     if (release.signed_bytes.empty()) return out;
     out["signed"] = encode_base64(release.signed_bytes);
     out["signature"] = encode_base64(release.signature);
@@ -74,7 +73,6 @@ LocalRelease release_from(const json& from) {
     release.complete = from.at("complete").get<bool>();
     release.healthy = from.at("healthy").get<bool>();
     release.adopted = from.value("adopted", false);  // older ones lack it
-    release.has_failed = from.value("has_failed", false);
     release.used_at = from.at("used_at").get<std::int64_t>();
     if (from.contains("signed")) {
         release.signed_bytes = bytes_of(from, "signed");
@@ -105,6 +103,7 @@ std::string write_record(const FollowRecord& record) {
                    {"told_ended", record.told_ended},
                    {"told_failed", record.told_failed},
                    {"given_up", record.given_up},
+                   {"failed_switches", record.failed_switches},
                    {"failure", record.failure}};
     return dump_json(out, 1) + "\n";
 }
@@ -128,6 +127,7 @@ FollowRecord read_follow_record(const std::string& text) {
         record.told_failed = from.value("told_failed", false);
         record.given_up = from.at("given_up").get<std::int64_t>();
         record.failure = from.at("failure").get<std::string>();
+        record.failed_switches = from.value("failed_switches", std::set<std::int64_t>());
         return record;
     } catch (const json::exception& failure) {
         throw Error(ExitCode::kFailed, "the record of a channel", failure.what());

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,7 +30,15 @@ struct FollowRecord {
     bool told_failed = false;   ///< --on-switch or --health has failed, and the release has stayed
     std::int64_t given_up = 0;  ///< sequence of the head whose release has failed here; 0: none
     std::string failure;        ///< why
+    /// The numbers of the last releases whose switch has failed here. They stay after a release is deleted,
+    /// because the fleet may return to it.
+    std::set<std::int64_t> failed_switches;
 
+    void note_failed_switch(std::int64_t number) {
+        constexpr std::size_t kMaxNumbers = 100;
+        if (failed_switches.size() >= kMaxNumbers) failed_switches.erase(failed_switches.begin());
+        failed_switches.insert(number);
+    }
     void end_rejection() {
         given_up = 0;
         failure.clear();

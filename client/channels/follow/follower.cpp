@@ -412,7 +412,7 @@ void Follower::switch_failed(LocalRelease& release, const std::string& why) {
     // On the way back there is nothing behind it to go back to.
     if (!assignment().gave_up()) {
         const bool was_healthy = std::exchange(release.healthy, assignment().is_return());
-        release.has_failed = true;
+        record_.note_failed_switch(release.name.number);
         give_up(release.name, why);
         // A superseded release must not stay in use during the next download either.
         const LocalRelease* const last = record_.releases.last_healthy(release.name, root().publish_keys);

@@ -21,10 +21,9 @@ struct LocalRelease {
     std::string folder;     ///< its own, below the channel's: "43"
     std::string root;       ///< of its content, below the channel's folder: "43/today"
     bool single_file = false;
-    bool complete = false;    ///< all of it is on the disk, read-only
-    bool healthy = false;     ///< it was the current one, and those who use it were told and said yes
-    bool has_failed = false;  ///< an earlier switch to it has failed here
-    bool adopted = false;  ///< found on the disk without a record: its content is verified before it is used
+    bool complete = false;  ///< all of it is on the disk, read-only
+    bool healthy = false;   ///< it was the current one, and those who use it were told and said yes
+    bool adopted = false;   ///< found on the disk without a record: its content is verified before it is used
     std::int64_t used_at = 0;                   ///< grows with each switch; 0: it never was the current one
     std::optional<channel::Sha256> previous{};  ///< see channel::Release
     /// The signed release and its signature, for a tracker that has lost them; empty: an older daemon has not

@@ -74,7 +74,7 @@ TEST_F(FollowPlanTest, AReturnIsLeftOnlyForAnOlderReleaseAndIfItHasNeverWorkedHe
     EXPECT_FALSE(assignment_.is_return());
     download(3);
     EXPECT_TRUE(assignment_.is_return());
-    record_.releases.find(named(2))->has_failed = true;
+    record_.note_failed_switch(2);
     EXPECT_FALSE(assignment_.is_return());
     use(3);
     EXPECT_FALSE(assignment_.is_return());
@@ -89,7 +89,8 @@ TEST_F(FollowPlanTest, ACanaryThatFailsWithAnOlderReleaseReturnsToTheLaterOneInU
     use(1);
     download(3);
     use(3);
-    download(2).has_failed = true;
+    download(2);
+    record_.note_failed_switch(2);
     record_.labels = {"canary"};
     head_.wave = channel::Wave{0, {"canary"}, named(3)};
     record_.given_up = head_.sequence;

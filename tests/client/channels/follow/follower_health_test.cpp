@@ -59,6 +59,27 @@ TEST_F(FollowerHealthTest, AReturnIsFinalAlthoughTheServiceRecoversSlowly) {
     EXPECT_EQ(state(), "healthy");
 }
 
+TEST_F(FollowerTest, LeavesAReturnToAReleaseThatHasFailedHereAndWasDeletedSince) {
+    start({"", "reload", 5, ""});
+    say(head(1, 1));
+    serve();
+    end_program(0);
+    for (std::int64_t number = 2; number <= 5; ++number) {
+        say(head(number, number));
+        serve();
+        for (const int code : {1, 0}) end_program(code);
+    }
+    rest();
+    ASSERT_THAT(follower->view().kept, testing::Not(testing::Contains(2)));
+    start(hooks);
+    say(head(6, 2));
+    serve();
+    ASSERT_EQ(current(), "v2");
+    end_program(1);
+    EXPECT_EQ(current(), "v1");
+    EXPECT_EQ(state(), "failed");
+}
+
 TEST_F(FollowerHealthTest, ARejectionLastsUntilAHeadAsksForAnotherAttempt) {
     channel::Head next = head(2, 2);
     for (int attempts = 0; attempts < 2; ++attempts) {
