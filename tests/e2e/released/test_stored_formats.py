@@ -99,6 +99,14 @@ class TrackerStore(FixtureCase):
             write("first.channel", fetch(TRACKER_PORT, f"/api/v1/channels/{CHANNEL}?part=root&version=1"))
             self.assertEqual(box.json("shoal", "channel", "show", "first.channel")["version"], 1)
 
+    def test_the_last_change_is_kept(self):
+        for kind in ("tracker", "redis"):
+            with self.subTest(kind), unpacked(f"{kind}-5185bad") as box:
+                store = ("--db", "tracker.db") if kind == "tracker" else ("--shared", self.restore_redis(box).url())
+                box.tracker(*store, *INTERVAL)
+                change = api(f"channels/{CHANNEL}?status")["change"]
+                self.assertEqual((change["action"], change["state"], change["desired"]), ("publish", "sent", 1))
+
     def test_databases_of_every_version(self):
         versions = set()
 
@@ -112,7 +120,7 @@ class TrackerStore(FixtureCase):
             if version >= 3:
                 self.assert_channel(box, hosts=version >= 5, earlier_root=version >= 6)
         self.for_each("tracker", check)
-        self.assertLessEqual(set(range(1, 10)), versions)
+        self.assertLessEqual(set(range(1, 11)), versions)
 
     def restore_redis(self, box):
         redis = box.enter_context(Redis())
