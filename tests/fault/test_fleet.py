@@ -83,6 +83,9 @@ class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):
         self.play_in_turn("make-read-only node2; canary v2 label=node1,100% ci tolerant; wait", "expect v2")
 
+    def test_a_release_is_repaired_although_its_check_has_failed(self):
+        self.play_in_turn("publish v2 ci", "publish v3 ci", "limit-descriptors node1; delete node1 releases large; pause 3")
+
     def test_a_clone_is_forgotten_by_its_id(self):
         self.play_in_turn("add-host node3 node1 same-name", "publish v2 ci", "remove-host node3 forget", "expect v2")
 

@@ -26,6 +26,14 @@
 #include "common/text/hex.hpp"
 
 namespace shoal::daemon {
+namespace {
+
+/// A check that has ended with an error is not repeated, and has not shown that the files are intact.
+bool needs_repair(const TorrentView& torrent) {
+    return content_was_changed(torrent) || torrent.check_failed;
+}
+
+}  // namespace
 
 KeptReleases::KeptReleases(const channel::Root& root, FollowRecord& record, Engine& engine, Calls calls)
     : root_(root),
@@ -169,7 +177,7 @@ bool KeptReleases::was_changed(const LocalRelease& release) const {
     if (!release.complete) return false;
     std::error_code error;
     if (!std::filesystem::exists(folders_.path(release.root), error)) return true;
-    if (const auto torrent = torrent_of(release)) return content_was_changed(engine_.view(*torrent));
+    if (const auto torrent = torrent_of(release)) return needs_repair(engine_.view(*torrent));
     // A release that was published on this machine is a copy, which no torrent watches.
     const auto original = engine_.find(release.hash);
     return original && !engine_.has_same_tree(*original, folders_.path(release.root).string());
@@ -289,7 +297,7 @@ std::string KeptReleases::package(const channel::Sha256& digest) const {
     const LocalRelease* const release = record_.releases.with_digest(digest);
     const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
     if (!torrent || release->signed_bytes.empty()) return {};
-    if (content_was_changed(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
+    if (needs_repair(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
     try {
         const auto signed_release =
             channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release");

@@ -74,6 +74,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
         }
     }
     view.trouble = torrent.trouble;
+    view.check_failed = torrent.trouble == TroubleKind::kLocal && torrent.record.is_unverified();
     view.missing_space = torrent.missing_space;
     if (torrent.trouble == TroubleKind::kLocal)
         view.trouble_reason = torrent.trouble_reason;

@@ -86,6 +86,22 @@ TEST_F(KeptReleasesTest, FetchesTheCurrentReleaseAgainWhereSomebodyHasChangedIt)
     EXPECT_EQ(state(), "healthy");
 }
 
+TEST_F(KeptReleasesTest, RepairsAReleaseOnlyIfAReadErrorHasEndedItsCheck) {
+    start();
+    say(head(1, 1));
+    serve();
+    TorrentView& torrent = files.table.at(1).view;
+    torrent.trouble = TroubleKind::kLocal;
+    torrent.trouble_reason = TroubleReason::kFileSystem;
+    rest();
+    ASSERT_EQ(state(), "healthy");
+    torrent.check_failed = true;
+    rest();
+    EXPECT_EQ(state(), "fetching");
+    serve();
+    EXPECT_EQ(state(), "healthy");
+}
+
 TEST_F(KeptReleasesTest, FetchesTheCurrentReleaseAgainWhereAnotherTorrentTookItsPlace) {
     start();
     say(head(1, 1));
