@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 #include <utility>
@@ -29,6 +30,14 @@ std::string user_and_machine() {
     ::getpwuid_r(::geteuid(), &entry, buffer.data(), buffer.size(), &user);
     return fmt::format("{}@{}", user != nullptr ? user->pw_name : std::to_string(::geteuid()),
                        machine_name());
+}
+
+/// Without a tracker, this machine may have given a release a number that another machine had used.
+bool reuses_number(const SaidHead& said, const std::vector<channel::ReleaseName>& kept) {
+    const channel::ReleaseName ours = said.head.head.newest();
+    return said.release && std::ranges::count(kept, ours) == 0 &&
+           std::ranges::any_of(kept,
+                               [&](const channel::ReleaseName& one) { return one.number >= ours.number; });
 }
 
 }  // namespace
@@ -80,7 +89,8 @@ std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& tracke
         said = read_said(read_file(files().said(), kMostSaid), root(), files().said().string());
     try {
         auto newest = trackers.current();
-        if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence))
+        if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence ||
+                       reuses_number(*said, trackers.history().releases)))
             return CurrentHead{{newest->head, std::move(newest->release)}, true, std::move(newest->manifest)};
         // Others have published since, and the last of them by a key that was revoked.
         if (!newest && said && said->head.head.sequence < trackers.history().sequence) return std::nullopt;
