@@ -53,6 +53,16 @@ class LostTracker(FleetCase):
     def test_hosts_ignore_a_number_that_is_used_again_while_the_tracker_is_down(self):
         self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait", "expect v3", "publish v4", "expect v4")
 
+    def test_repeated_jobs_do_not_send_that_number_to_the_tracker_later(self):
+        self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait; publish v4; pause 3", "expect v3",
+                          "publish v4", "expect v4")
+
+    def test_a_waiting_job_sends_its_release_when_the_tracker_is_back(self):
+        self.play_in_turn("publish v2", "stop tracker TERM; publish v3; pause 3", "expect v3")
+
+    def test_that_job_still_undoes_a_rejected_release(self):
+        self.play_in_turn("publish v2", "stop tracker TERM; publish v3-node1-check; pause 3", "expect v2")
+
 
 class WayBack(FleetCase):
     def test_staging_does_not_hide_that_hosts_have_rejected_a_release(self):

@@ -224,7 +224,11 @@ std::optional<WaveProgress> FleetWait::poll() {
 }
 
 void FleetWait::follow_later_head() {
-    const std::int64_t there = control_.current_sequence();
+    std::int64_t there = control_.current_sequence();
+    if (there < change_.sequence && calls_.resend) {
+        calls_.resend();
+        there = control_.current_sequence();
+    }
     if (there <= change_.sequence) return;
     if (const auto current = control_.current()) {
         // A renewal changes nothing for the hosts, and a rollout of a staged release does not stop its

@@ -45,6 +45,7 @@ struct WaitCalls {
     Warn warn;
     std::function<void(const std::string&)> progress;  ///< gets a line now and then during a long wait
     Pause pause;
+    std::function<void()> resend{};  ///< if set, it runs when the trackers answer with an older head
 };
 
 /// Waits until a channel's hosts run a release, for `publish`, `rollout` and `rollback`. If too many fail, it

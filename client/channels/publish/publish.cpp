@@ -140,6 +140,7 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     if (repeats) {
         const bool switches = current->said.head.head.staged() && !options.staged;
         refresh_head(publisher, *current, &step, manifest, others);
+        announced.at_trackers = current->at_trackers;
         const SaidHead& said = announced.said.emplace(std::move(current->said));
         return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
@@ -157,7 +158,7 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     const std::int64_t sequence = state.sequence_for_next_release();
     announced.said = {publisher.sign(sequence, made.name(), step.wave, torrent), made};
     content.require_unchanged();
-    publisher.publish({announced.said->head, made, manifest}, others, step.change);
+    announced.at_trackers = publisher.publish({announced.said->head, made, manifest}, others, step.change);
     return result_of(Outcome::kNew, made.release, sequence, to_fetch, removed);
 }
 
@@ -183,8 +184,25 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
 }
 
+/// Sends a release to trackers that were unreachable when it was published, unless a later job on this
+/// machine has replaced it. Returns whether the trackers have its head or a later one. Throws Error
+/// (kRefused) if it cannot be sent any more.
+bool resend_release(const Publisher& publisher, const Announced& announced, const std::string& manifest) {
+    const channel::Head& ours = announced.said.value().head.head;
+    auto current = publisher.current_without_warnings();
+    if (!current || current->said.head.head.sequence < ours.sequence)
+        throw Error(ExitCode::kRefused, fmt::format("release {}", ours.release),
+                    "the trackers do not have it, and another publisher may have used its number",
+                    "publish again");
+    const channel::Head& last = current->said.head.head;
+    if (!current->at_trackers && last.newest() == ours.newest() && last.wave == ours.wave)
+        refresh_head(publisher, *current, &announced.step, manifest, true);
+    return current->at_trackers;
+}
+
 FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& options,
-                         const Announced& announced, Job& job, WaitCalls::Pause pause) {
+                         const Announced& announced, const std::string& manifest, Job& job,
+                         WaitCalls::Pause pause) {
     const channel::Head& head = announced.said.value().head.head;
     const auto on_event = [&job, head](const RolloutEvent& event) {
         // In a job's report, "stopped" is the end of seeding.
@@ -192,7 +210,11 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
                                   head.channel, head.release, event.text, event.counts, event.skipped);
     };
     const auto progress = [&job](const std::string& text) { job.report.tell(text); };
-    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
+    const auto resend = [&, sent = announced.at_trackers]() mutable {
+        if (!sent) sent = resend_release(publisher, announced, manifest);
+    };
+    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause), resend},
+                   "publish");
     wait.start(head.sequence, announced.step);
     if (head.staged()) wait.expect(fmt::format("release {}", head.release), {});
     return wait;
@@ -311,7 +333,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
         LocalDaemon daemon = content.leave_with_daemon();
         drop_old_releases(publisher, daemon, job);
         if (!options.wait) return;
-        FleetWait wait = wait_for_hosts(publisher, options, announced, job,
+        FleetWait wait = wait_for_hosts(publisher, options, announced, content.seed().manifest, job,
                                         [&](auto time) { return job.stop.wait_for(time); });
         return wait_and_finish(wait, options);
     }
@@ -321,8 +343,8 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     seeding.seeder().add(content.seed());
     if (said) seeding.seeder().set_items(job.facts.info_hash, publisher.items_of(*said));
     if (!said) return seeding.run();
-    FleetWait wait =
-        wait_for_hosts(publisher, options, announced, job, [&](auto time) { return !seeding.step(time); });
+    FleetWait wait = wait_for_hosts(publisher, options, announced, content.seed().manifest, job,
+                                    [&](auto time) { return !seeding.step(time); });
     const bool timed = options.seeding.seed_for.has_value();
     if (options.wait || !timed) wait_and_finish(wait, options);
     if (!timed) return seeding.finish();

@@ -41,6 +41,7 @@ manifest::CreateOptions release_options(const Publisher& publisher, const Publis
 struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it
+    bool at_trackers = true;       ///< false: no tracker could be reached
     ChangeStep step{};
 };
 
