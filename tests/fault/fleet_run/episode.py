@@ -138,6 +138,7 @@ class Episode:
         self.wait()
         self._transfers.stop_seeds()
         self._await(self._leftovers)
+        self._transfers.sync_removals()
         for machine in self.testbed.machines.values():
             checker.check_user_files(machine)
             machine.damaged, machine.has_transfers = set(), False

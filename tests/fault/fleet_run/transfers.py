@@ -197,6 +197,12 @@ class Transfers:
             elif kind == "pull":
                 self._jobs.start("evict", (lambda job, machine=machine: job.run(machine, "mirror", "remove", "--all"), set()))
 
+    def sync_removals(self):
+        """A power cut in the next round could bring back a staging directory, whose command nobody would repeat."""
+        for machine in self._testbed.machines.values():
+            if machine.has_transfers:
+                run([tool("sync"), machine.path(GOT), machine.path(PUSHED)], check=True)
+
     def stop_seeds(self):
         for seed in self._seeds.values():
             seed.wait_for("listening on")
