@@ -85,6 +85,9 @@ class UnfinishedJobs(FleetCase):
     def test_hosts_get_the_stable_release_and_the_next_job_goes_on(self):
         self.play_in_turn(self.UNSERVED.format("v2"), "add-host node3; delete node1 releases large", "canary v3 50%,100%")
 
+    def test_a_host_repairs_its_release_while_nobody_serves_a_staged_one(self):
+        self.play_in_turn("stop node1; stop node2; canary v2 50%,100% ci deadline; wait; heal", "delete node1 releases large")
+
     def test_a_release_that_does_not_fit_does_not_fail_its_correction(self):
         self.play_in_turn("publish v2-all-size operator nowait", "canary v3 50%,100%", "expect v3")
 

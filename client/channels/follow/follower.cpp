@@ -198,7 +198,9 @@ void Follower::inspect() {
         kept_.switch_to(*last);
         calls_.changed(*this);
     }
-    if (obtaining_) return handle_stalled_download();
+    // A staged release does not replace the one in use, so a repair does not wait for its download.
+    const bool stays = used != nullptr && used->complete && used->name == assignment().goal();
+    if (obtaining_ && !stays) return handle_stalled_download();
     const bool damaged = used != nullptr && kept_.was_changed(*used);
     if (used != nullptr && (damaged || kept_.current_was_changed(*used)) && may_repair(*used)) {
         if (!damaged) log::warning("'current' differs from its release: restoring it", {{"channel", name()}});
@@ -206,6 +208,7 @@ void Follower::inspect() {
             step();
         return;
     }
+    if (obtaining_) return handle_stalled_download();
     tidy(static_cast<std::size_t>(root().keep));
 }
 

@@ -102,6 +102,20 @@ TEST_F(KeptReleasesTest, RepairsAReleaseOnlyIfAReadErrorHasEndedItsCheck) {
     EXPECT_EQ(state(), "healthy");
 }
 
+TEST_F(KeptReleasesTest, RepairsTheCurrentReleaseBeforeAStagedOneHasArrived) {
+    start();
+    say(head(1, 1));
+    serve();
+    channel::Head staged = head(2, 2);
+    staged.wave = channel::Wave{0, {}, release(1).release.name()};
+    say(staged);
+    ASSERT_EQ(std::exchange(wish, {}), release(2).release.name());
+    follower->take_package(channel::write_package(release(2).release, release(2).manifest), "the tracker");
+    files.table.at(1).view.damage = "a piece is damaged";
+    rest();
+    EXPECT_EQ(wish, release(1).release.name());
+}
+
 TEST_F(KeptReleasesTest, FetchesTheCurrentReleaseAgainWhereAnotherTorrentTookItsPlace) {
     start();
     say(head(1, 1));
