@@ -88,6 +88,8 @@ bool HostTable::report(HostRecord report) {
     const bool present =
         report.interval != 0 || known.seen_at / kMaxReportInterval != report.seen_at / kMaxReportInterval;
     if (present || news_of(known) != news_of(report)) changed_.insert(key);
+    // A clone that could not store its new id returns to the old one after a restart.
+    if (!known.place.empty() && known.place != report.place) hide_predecessor(report);
     put(std::move(report));
     return true;
 }

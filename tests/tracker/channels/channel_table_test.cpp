@@ -363,6 +363,16 @@ TEST(HostTable, ANewIdReplacesOnlyTheHostWithTheSameNameAndPlace) {
     EXPECT_EQ(table.of("camera").size(), 6U);
 }
 
+TEST(HostTable, ACloneThatReturnsToItsOldIdReplacesItsTemporaryOne) {
+    HostTable table;
+    table.report(report_of("a", "node1", "10.0.0.1 srv"));
+    table.report(report_of("a", "node1", "10.0.0.2 srv"));
+    table.report(report_of("b", "node1", "10.0.0.1 srv"));
+    table.report(report_of("a", "node1", "10.0.0.1 srv"));
+    table.report(report_of("c", "node1", "10.0.0.2 srv"));
+    EXPECT_EQ(listed_ids(table), "ac");
+}
+
 TEST(HostTable, HostsThatLookAlikeAndKeepReportingAreAllListed) {
     HostTable table;
     for (const char* const id : {"a", "b", "a", "b", "c", "a"})
