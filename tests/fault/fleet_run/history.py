@@ -93,6 +93,10 @@ class History:
         self.maybe_finished.add(target)
         self.has_returned = True
 
+    def may_have_left(self, name):
+        """A return from `name` asks the hosts for an earlier release, so one that they had rejected gets another attempt."""
+        self._attempts = {name: self._attempts.get(name, set())}
+
     def is_withdrawn(self, name):
         return name in self._withdrawn
 

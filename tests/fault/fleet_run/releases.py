@@ -156,6 +156,8 @@ class Releases:
             self._check_success(job, name, mode, ran)
         if job.code == 0 or job.concurrent or (job.cancelled and any(name in names for names in ran.values())):
             history.maybe_finished.add(name)
+        if job.code != 0 and self._has_failing_host(name):
+            history.may_have_left(name)  # the job may have ended before it could report that
         if job.concurrent:
             return
         if job.code == 0:
@@ -176,11 +178,14 @@ class Releases:
                          if host.name not in skipped and (rejects(host.name, name) or not (name in names or host.lost_files)))
         require(mode == "nowait" or len(lacking) <= (mode == "tolerant"), TRUTH, f"{job} succeeded, but {lacking} do not run {name}")
 
+    def _has_failing_host(self, name):
+        return any(rejects(host.name, name) or host.suffered or (host, name) in self._channel.refused for host in self._testbed.machines.values())
+
     def _check_failure(self, job, name, mode):
         testbed = self._testbed
         if job.code == STOPPED:
-            failing = [host for host in testbed.machines.values() if rejects(host.name, name) or host.suffered or (host, name) in self._channel.refused]
-            require(failing or job.concurrent, TRUTH, f"{job} reports failed hosts, but none has a reason to fail: {job.output[-600:]}")
+            require(self._has_failing_host(name) or job.concurrent, TRUTH,
+                    f"{job} reports failed hosts, but none has a reason to fail: {job.output[-600:]}")
         elif job.code == DEADLINE:
             require(mode == "deadline", RECOVERY, f"{job} has passed its deadline")
         else:
