@@ -311,7 +311,11 @@ void FleetWait::stop(const WaveProgress& bad) {
         send(std::nullopt, torrent_of_earlier(change_.previous),
              std::max(ends_at_, Clock::now() + kBackWithin));
     } catch (const Error& failure) {
-        if (failure.code() != ExitCode::kRefused) throw;
+        if (failure.code() == kRolloutDeadline || failure.code() == ExitCode::kInterrupted) throw;
+        if (failure.code() != ExitCode::kRefused)
+            throw Error(failure.code(), what, why,
+                        fmt::format("the return to release {} is not confirmed: {}",
+                                    change_.assigned().number, failure.what()));
         throw Error(kRolloutStopped, what, why, fmt::format("the hosts cannot return: {}", failure.what()));
     }
     report({"stopped",

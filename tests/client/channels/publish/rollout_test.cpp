@@ -37,6 +37,7 @@ class RolloutTest : public testing::Test, public ChannelControl {
                      {note, ignore, ignore, [this](auto time) { return stop_.wait_for(time); }}, stop_);
             return ExitCode::kDone;
         } catch (const Error& error) {
+            message_ = error.what();
             return error.code();
         }
     }
@@ -77,6 +78,7 @@ class RolloutTest : public testing::Test, public ChannelControl {
                    const std::optional<channel::InfoHash>&) const override {
         const channel::ReleaseName release = change.assigned();
         const bool urgent = change.state == channel::Change::State::kUndone;
+        if (urgent && return_fails_) throw Error(ExitCode::kFailed, "the tracker", "its disk is full");
         change_ = change;
         head_ = {"cam", change.sequence + renewals_, release.number, release.digest, head_.expires, wave};
         const char* const hosts = !head_.staged() ? "all" : wave->labels.empty() ? "none" : "canary";
@@ -93,6 +95,8 @@ class RolloutTest : public testing::Test, public ChannelControl {
     std::int64_t renewals_ = 0;  ///< that follow each head
     std::int64_t report_age_ = 0;
     std::int64_t report_interval_ = 15;
+    bool return_fails_ = false;
+    std::string message_;
     RolloutOptions options_;
     std::vector<std::string> events_;
     StopSignal stop_;
@@ -108,6 +112,15 @@ TEST_F(RolloutTest, GoesBackBeforeTheNextWaveIfAHostFails) {
     states_["canary"] = "failed";
     EXPECT_EQ(roll(), kRolloutStopped);
     EXPECT_THAT(sent_, ElementsAre("2 to canary", "1 to all, urgent"));
+}
+
+TEST_F(RolloutTest, NamesTheFailedHostsIfTheTrackerFailsDuringTheReturn) {
+    states_["canary"] = "failed";
+    return_fails_ = true;
+    EXPECT_EQ(roll(), ExitCode::kFailed);
+    EXPECT_EQ(message_,
+              "release 2: stopped, because hosts have failed: canary: the return to release 1 is not "
+              "confirmed: the tracker: its disk is full");
 }
 
 TEST_F(RolloutTest, AFinishedRolloutIsNeitherSentNorUndoneAgain) {
