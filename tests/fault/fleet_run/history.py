@@ -71,7 +71,8 @@ class History:
             require(self.confirmed in (None, name) or name in self.maybe_finished, NO_LOSS,
                     f"{name} has failed, but the fleet does not return to {self.confirmed}")
             return
-        self._check_return(target, ({self.confirmed} | self._requested) - {name} if self.confirmed else None)
+        failed = {name} - self.maybe_finished  # an earlier release with the same content may be the stable one
+        self._check_return(target, ({self.confirmed} | self._requested) - failed if self.confirmed else None)
         self._undone_to = target
 
     def rolled_back(self, target):
