@@ -94,9 +94,12 @@ class History:
         self.maybe_finished.add(target)
         self.has_returned = True
 
-    def may_have_left(self, name):
-        """A return from `name` asks the hosts for an earlier release, so one that they had rejected gets another attempt."""
-        self._attempts = {name: self._attempts.get(name, set())}
+    def may_have_left(self, name, target):
+        """A return from `name` gives `target` another attempt on the hosts that had rejected it. None: the job could not report the target."""
+        if target:
+            self._attempts.pop(target, None)
+        else:
+            self._attempts = {name: self._attempts.get(name, set())}
 
     def is_withdrawn(self, name):
         return name in self._withdrawn

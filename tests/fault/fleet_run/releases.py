@@ -156,8 +156,9 @@ class Releases:
             self._check_success(job, name, mode, ran)
         if job.code == 0 or job.concurrent or (job.cancelled and any(name in names for names in ran.values())):
             history.maybe_finished.add(name)
+        target = history.releases.get(_last_number(r"all hosts return to release (\d+)", job.output))
         if job.code != 0 and self._has_failing_host(name):
-            history.may_have_left(name)  # the job may have ended before it could report that
+            history.may_have_left(name, target)
         if job.concurrent:
             return
         if job.code == 0:
@@ -165,7 +166,6 @@ class Releases:
             if mode == "wait" and "may stay in progress" not in job.output:
                 history.confirm(name)
         elif job.code == STOPPED:
-            target = history.releases.get(_last_number(r"all hosts return to release (\d+)", job.output))
             history.failed(name, target)
             if target:
                 history.expected = target
