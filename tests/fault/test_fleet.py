@@ -92,6 +92,11 @@ class UnfinishedJobs(FleetCase):
         self.play_in_turn("publish v2-all-size operator nowait", "canary v3 50%,100%", "expect v3")
 
 
+class Mirrors(FleetCase):
+    def test_a_blob_that_was_damaged_on_the_way_from_the_upstream_reaches_no_client(self):
+        self.play(Script.parse("fleet hosts=3 kib=4096 mbit=12\ndamage-packets node1\npull node1 c1\npause 1\npull node2,node3 c1\nwait 8\nsettle"))
+
+
 class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):
         self.play_in_turn("make-read-only node2; canary v2 label=node1,100% ci tolerant; wait", "expect v2")

@@ -131,7 +131,7 @@ class Episode:
         self._channel.note_settled()
         self._changes.check_containers()
         for machine in self.testbed.machines.values():
-            machine.suffered, machine.lost_files, machine.rebooted = [], False, False
+            machine.suffered, machine.lost_files, machine.rebooted, machine.damaged_packets = [], False, False, False
         self._transfers.repeat_all()
         self.wait()
         self._transfers.remove_all()

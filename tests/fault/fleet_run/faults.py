@@ -180,6 +180,7 @@ class Faults:
 
     @fault
     def damage_packets(self, machine):
+        machine.damaged_packets = True
         with bad_cable(self.testbed.network, machine.host.link.cards[-1], self.testbed.new_log("cable"), "damage"):
             yield ANY_ERROR  # ssh and the upstream's connection do not survive that
 

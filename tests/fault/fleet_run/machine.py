@@ -40,7 +40,7 @@ class Machine:
         self.responds = True  # False while it is frozen or has no power
         self.suffered = []  # a pattern for the errors that each fault explains, since the fleet last settled
         self.lost_files = False  # to its operator or to a power cut, in the same period
-        self.rebooted = self.has_transfers = False  # in the same period
+        self.rebooted = self.has_transfers = self.damaged_packets = False  # in the same period
         self.damaged = set()  # the bytes of the files in which the test has changed a bit
         self.user_files = set()
         self.path(CONTROLS).mkdir()

@@ -141,8 +141,18 @@ class Transfers:
             wrong = checker.difference(machine.path(CONTROLS), {copy: self._testbed.files(name)[content.WEIGHTS]})
             require(not wrong, TRUTH, f"{job} succeeded, but {wrong}")
         machine.control(copy).unlink(missing_ok=True)
-        if not machine.suffered and not self._testbed.tracker.suffered:  # curl does not print the mirror's reason
+        # curl does not print the mirror's reason.
+        if not (machine.suffered or self._testbed.tracker.suffered or self._got_damaged_download(machine, name)):
             job.require_reason()
+
+    def _got_damaged_download(self, machine, name):
+        """The upstream has no TLS, so the host that downloads a blob cannot detect damaged packets before it passes the pieces on."""
+        def has_logged(host, text):
+            return host.server and text in host.server.output()
+
+        source = f"hub/org/{name}/{content.WEIGHTS}"
+        return any(other.damaged_packets and has_logged(other, f"from the upstream source={source} ") and
+                   has_logged(machine, f"{source}: the content does not match") for other in self._testbed.machines.values())
 
     @action
     def push(self, hosts, name):
