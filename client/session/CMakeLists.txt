@@ -82,6 +82,7 @@ add_library(shoal_session_plugins STATIC
   torrent/piece_layers.cpp
   transport/crossed_connections.cpp
   transport/no_delay.cpp
+  transport/outgoing_traffic_class.cpp
   transport/yielding_sockets.cpp
   wire/tcp_state.cpp
   transport/own_address.cpp

@@ -60,7 +60,6 @@ void set_transport(pack& s, const NetworkProfile& network) {
     // Where TCP alone is wanted UtpRefusal answers; libtorrent would let a client wait.
     s.set_bool(pack::enable_incoming_utp, true);
     s.set_int(pack::mixed_mode_algorithm, network.utp ? pack::peer_proportional : pack::prefer_tcp);
-    s.set_int(pack::peer_dscp, network.traffic_class);
     s.set_bool(pack::ssrf_mitigation, !network.trusts_manifests);
     s.set_bool(pack::enable_upnp, network.map_ports);
     s.set_bool(pack::enable_natpmp, network.map_ports);
@@ -216,7 +215,7 @@ pack make_settings(const SessionProfile& profile, const NetworkProfile& network)
     internals::disable_webtorrent(s);
     set_listening(s, profile, interface_addresses());
     set_transport(s, network);
-    if (profile.yields) s.set_int(pack::peer_dscp, kLowerEffort);
+    s.set_int(pack::peer_dscp, traffic_class(profile, network));
     set_encryption(s, profile.encryption);
     // Trackers are named by the user, so the filter is for peers alone.
     s.set_bool(pack::apply_ip_filter_to_trackers, false);
@@ -331,6 +330,10 @@ void reset_peer_classes(lt::session& session, const NetworkProfile& network) {
         info.connection_limit_factor = 100 * 100 / network.incoming_percent;
         session.set_peer_class(of, info);
     }
+}
+
+int traffic_class(const SessionProfile& profile, const NetworkProfile& network) {
+    return profile.yields ? kLowerEffort : network.traffic_class;
 }
 
 }  // namespace shoal::client

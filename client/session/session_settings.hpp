@@ -44,4 +44,7 @@ int session_limit(const NetworkProfile& network, int connections, std::size_t op
 /// takes as many from those who dial us as the network's profile says.
 void reset_peer_classes(libtorrent::session& session, const NetworkProfile& network);
 
+/// Returns the traffic class of the packets to peers.
+int traffic_class(const SessionProfile& profile, const NetworkProfile& network);
+
 }  // namespace shoal::client

@@ -112,7 +112,7 @@ bool Sessions::update_cards() {
 void Sessions::add_plugins(lt::session& session) const {
     reset_peer_classes(session, network_);
     session.set_ip_filter(filter_for(profile_.peers_from));
-    add_torrent_plugins(session, network_, profile_.encryption, news_);
+    add_torrent_plugins(session, network_, profile_, news_);
     session.add_extension(internals::keep_pending_handshakes());
     if (yielding_)
         session.add_extension(

@@ -8,18 +8,20 @@
 #include "client/session/internals/tls_batches.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/transmission_nudge.hpp"
+#include "client/session/session_settings.hpp"
 #include "client/session/small_torrents/first_dial.hpp"
 #include "client/session/small_torrents/known_supplier.hpp"
 #include "client/session/small_torrents/passive_close.hpp"
 #include "client/session/transport/crossed_connections.hpp"
 #include "client/session/transport/no_delay.hpp"
+#include "client/session/transport/outgoing_traffic_class.hpp"
 #include "client/session/transport/plain_handshake.hpp"
 #include "client/session/transport/request_batches.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
 
-void add_torrent_plugins(lt::session& session, const NetworkProfile& network, Encryption encryption,
+void add_torrent_plugins(lt::session& session, const NetworkProfile& network, const SessionProfile& profile,
                          const PluginNews& news) {
     using Torrent = const lt::torrent_handle&;
     using Data = lt::client_data_t;
@@ -40,6 +42,9 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
     });
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
+    if (const int value = traffic_class(profile, network); value != 0)
+        session.add_extension(
+            [one = std::make_shared<OutgoingTrafficClass>(value)](Torrent, Data) { return one; });
     if (network.several_peers_an_address)
         session.add_extension([](Torrent, Data) { return std::make_shared<CrossedConnections>(); });
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());
@@ -49,7 +54,7 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, En
             return tiny ? tiny : KnownSupplier::of(torrent, others);
         });
     }
-    if (encryption != Encryption::kAllowed) return;
+    if (profile.encryption != Encryption::kAllowed) return;
     session.add_extension([always = network.plain_handshake](Torrent torrent, Data) {
         // It leads to v2 at once, where a link with a wrong v2 hash would find nobody.
         return std::make_shared<PlainHandshake>(always && torrent.torrent_file() != nullptr);

@@ -20,7 +20,7 @@ struct PluginNews {
 
 /// Gives each torrent that the session gets from now on the plugins that it has whatever FanOut does.
 /// Sessions explains their order.
-void add_torrent_plugins(libtorrent::session& session, const NetworkProfile& network, Encryption encryption,
-                         const PluginNews& news);
+void add_torrent_plugins(libtorrent::session& session, const NetworkProfile& network,
+                         const SessionProfile& profile, const PluginNews& news);
 
 }  // namespace shoal::client
