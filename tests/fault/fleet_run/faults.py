@@ -155,6 +155,8 @@ class Faults:
         yield
         for card in machine.host.link.cards:
             self.testbed.network.plug(card)
+        # The kernel waits a second after its last ARP request. If that was lost, it also fails the connections that begin in this time.
+        time.sleep(1.2)
 
     @fault
     def block(self, machine, other):
