@@ -104,6 +104,11 @@ class Hosts(FleetCase):
     def test_a_release_is_repaired_although_its_check_has_failed(self):
         self.play_in_turn("publish v2 ci", "publish v3 ci", "limit-descriptors node1; delete node1 releases large; pause 3")
 
+    def test_a_power_cut_does_not_bring_back_a_deleted_release(self):
+        # The pause lets the hosts delete the first release, which they keep for ten seconds.
+        self.play_in_turn("publish v2 ci; wait; publish v3 ci; wait; publish v4 ci; wait; pause 13; cut-power node1",
+                          "publish v1 ci", "delete node1 releases large")
+
     def test_a_clone_is_forgotten_by_its_id(self):
         self.play_in_turn("add-host node3 node1 same-name", "publish v2 ci", "remove-host node3 forget", "expect v2")
 

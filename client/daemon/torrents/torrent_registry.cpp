@@ -276,7 +276,8 @@ void TorrentRegistry::remove(TorrentNumber number, bool delete_content) {
     // First what a restart would read: a torrent that was removed must not come back, and what is left of its
     // content then must still go.
     if (!deletes || !note_removal(torrent)) parts_.store.remove(number);
-    if (deletes) parts_.staging.flush_state();
+    // A follower forgets the release next. A torrent that came back after that would never be removed.
+    if (deletes || torrent.record.role == TorrentRole::kRelease) parts_.staging.flush_state();
     if (delete_content) parts_.removals.leave_made_folders(torrent.record.folder, torrent.record.made_folder);
     log::info("torrent removed", {{"id", std::to_string(number)},
                                   {"torrent", torrent.record.name},
