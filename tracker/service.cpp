@@ -365,6 +365,8 @@ void run_service(const Config& config) {
         load_channels(*store, channels);
         journal = std::make_unique<Journal>(changes, *store, now);
         parts.journal = journal.get();
+        // A host reports only once that it leaves. Many may leave together, so no request waits for the disk.
+        channels.hosts.on_forgotten([&parts] { parts.journal->start_flush(); });
         journal->start();
     }
     std::unique_ptr<Sharing> sharing;

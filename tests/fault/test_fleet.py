@@ -109,6 +109,9 @@ class Hosts(FleetCase):
         self.play_in_turn("publish v2 ci; wait; publish v3 ci; wait; publish v4 ci; wait; pause 13; cut-power node1",
                           "publish v1 ci", "delete node1 releases large")
 
+    def test_a_power_cut_at_the_tracker_does_not_bring_back_a_host_that_has_left(self):
+        self.play_in_turn("remove-host node2 unfollow; pause 2; cut-power tracker", "publish v2 ci", "expect v2")
+
     def test_a_clone_is_forgotten_by_its_id(self):
         self.play_in_turn("add-host node3 node1 same-name", "publish v2 ci", "remove-host node3 forget", "expect v2")
 

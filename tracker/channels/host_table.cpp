@@ -148,8 +148,13 @@ std::vector<HostRecord> HostTable::of(std::string_view channel) const {
 }
 
 void HostTable::forget(const std::string& channel, const std::string& host, std::int64_t now) {
-    const Lock lock(mutex_);
-    if (const Key key{channel, host}; hosts_.contains(key)) hide(key, now);
+    {
+        const Lock lock(mutex_);
+        const Key key{channel, host};
+        if (!hosts_.contains(key)) return;
+        hide(key, now);
+    }
+    if (on_forgotten_) on_forgotten_();
 }
 
 void HostTable::forget_channel(std::string_view channel) {

@@ -60,6 +60,8 @@ class HostTable final : public ChangeSource {
     void visit(std::string_view channel, const std::function<void(const HostRecord&)>& take) const;
     /// Hides a host until it reports again.
     void forget(const std::string& channel, const std::string& host, std::int64_t now);
+    /// Before any request: sets what forget() calls after it has hidden a host.
+    void on_forgotten(std::function<void()> call) { on_forgotten_ = std::move(call); }
     void forget_channel(std::string_view channel);
     /// Those that were silent for a week.
     void expire(std::int64_t now);
@@ -86,6 +88,7 @@ class HostTable final : public ChangeSource {
     void hide_predecessor(const HostRecord& report) SHOAL_REQUIRES(mutex_);
 
     const std::size_t most_;
+    std::function<void()> on_forgotten_;
     mutable Mutex mutex_;
     Hosts hosts_ SHOAL_GUARDED_BY(mutex_);
     /// The ids of the hosts that are not hidden.

@@ -121,6 +121,12 @@ bool Journal::flush() {
     return answered_ >= ticket && flushed_;
 }
 
+void Journal::start_flush() {
+    const Lock lock(mutex_);
+    ++asked_;
+    wake_.notify_one();
+}
+
 bool Journal::stop() {
     if (!thread_.joinable()) return true;
     {

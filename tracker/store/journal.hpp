@@ -39,6 +39,8 @@ class Journal {
     /// Writes what has changed up to this call, and waits until it is on the disk. False where that failed,
     /// or while the journal does not run. From any thread.
     [[nodiscard]] bool flush();
+    /// The same without waiting.
+    void start_flush();
     /// Writes what is left, once, and ends the thread. False where that failed.
     bool stop();
     [[nodiscard]] JournalState state() const;
