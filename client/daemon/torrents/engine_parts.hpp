@@ -30,7 +30,7 @@ struct EngineParts {
     StateSaver saver{torrents, store, health, swarm, outcomes.guard(), clock};
     ContentPlaces places{torrents, store, saver, swarm};
     StagingPool staging{saver, queue};
-    WebSeedRounds web_seeds{torrents, store, web_seed_rules, outcomes.guard(), clock};
+    WebSeedRounds web_seeds{torrents, store, web_seed_rules, outcomes.guard()};
 };
 
 }  // namespace shoal::daemon

@@ -11,23 +11,11 @@
 
 namespace shoal::daemon {
 
-using client::WebSeeds;
-
-namespace {
-
-WebSeeds::TimePoint moment(std::int64_t now) {
-    return WebSeeds::TimePoint(std::chrono::seconds(now));
-}
-
-}  // namespace
+using std::chrono::steady_clock;
 
 WebSeedRounds::WebSeedRounds(TorrentTable& torrents, const StateStore& store, webseed::Rules rules,
-                             TorrentGuard guard, Clock clock)
-    : torrents_(torrents),
-      store_(store),
-      watch_(std::move(rules)),
-      guard_(std::move(guard)),
-      clock_(std::move(clock)) {}
+                             TorrentGuard guard)
+    : torrents_(torrents), store_(store), watch_(std::move(rules)), guard_(std::move(guard)) {}
 
 void WebSeedRounds::begin(Torrent& torrent) {
     if (!torrent.has_web_seeds || torrent.transfer.web_seeds() || torrent.complete()) return;
@@ -38,7 +26,7 @@ void WebSeedRounds::begin(Torrent& torrent) {
     const auto warn = [name = torrent.record.name](const std::string& url, const webseed::Finding& finding) {
         log::warning("web seed failed", {{"torrent", name}, {"url", url}, {"why", finding.why}});
     };
-    torrent.transfer.start_web_seeds(watch_, *bytes, *facts, warn, moment(clock_()));
+    torrent.transfer.start_web_seeds(watch_, *bytes, *facts, warn, steady_clock::now());
 }
 
 void WebSeedRounds::tick() {
@@ -56,14 +44,14 @@ void WebSeedRounds::tick() {
     for (const TorrentNumber number : begun_) {
         Torrent& torrent = torrents_.at(number);
         guard_(torrent, [&] {
-            torrent.transfer.web_seeds()->tick(moment(clock_()), torrent.activity.rate_down == 0);
+            torrent.transfer.web_seeds()->tick(steady_clock::now(), torrent.activity.rate_down == 0);
         });
     }
 }
 
 void WebSeedRounds::failed(Torrent& torrent, const client::WebSeedFailed& failed) {
     if (torrent.transfer.web_seeds())
-        torrent.transfer.web_seeds()->failed(failed.url, failed.why, moment(clock_()));
+        torrent.transfer.web_seeds()->failed(failed.url, failed.why, steady_clock::now());
 }
 
 }  // namespace shoal::daemon

@@ -14,8 +14,7 @@ namespace shoal::daemon {
 class WebSeedRounds {
   public:
     /// @param rules  where web seeds may be asked
-    WebSeedRounds(TorrentTable& torrents, const StateStore& store, webseed::Rules rules, TorrentGuard guard,
-                  Clock clock);
+    WebSeedRounds(TorrentTable& torrents, const StateStore& store, webseed::Rules rules, TorrentGuard guard);
 
     /// Of a torrent that has joined and downloads. Nothing where it has none, or where it has begun already.
     void begin(Torrent& torrent);
@@ -28,7 +27,6 @@ class WebSeedRounds {
     const StateStore& store_;
     webseed::WebSeedWatch watch_;
     TorrentGuard guard_;
-    Clock clock_;
     std::set<TorrentNumber> begun_;  ///< so that thousands of others cost a tick nothing
 };
 
