@@ -112,6 +112,12 @@ class Hosts(FleetCase):
     def test_a_power_cut_at_the_tracker_does_not_bring_back_a_host_that_has_left(self):
         self.play_in_turn("remove-host node2 unfollow; pause 2; cut-power tracker", "publish v2 ci", "expect v2")
 
+    def test_a_health_check_times_out_although_the_clock_is_set_back(self):
+        self.play_in_turn("shift-clock node1 86400; publish v2-node1-health ci; pause 3", "expect v1")
+
+    def test_a_job_skips_no_host_because_its_own_clock_is_set_back(self):
+        self.play_in_turn("freeze node2; publish v2-node2-check; pause 3; shift-clock origin -86400; pause 3", "expect v1")
+
     def test_a_clone_is_forgotten_by_its_id(self):
         self.play_in_turn("add-host node3 node1 same-name", "publish v2 ci", "remove-host node3 forget", "expect v2")
 

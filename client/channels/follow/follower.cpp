@@ -58,7 +58,7 @@ void Follower::guarded(const std::function<void()>& what) {
         fetch_.stop();
         obtaining_ = false;
         begun_.reset();
-        again_at_ = calls_.engine().now() + kAgain;
+        again_at_ = calls_.engine().steady_now() + kAgain;
         const TroubleReason reason = reason_of(failure);
         const bool repeats = std::exchange(last_trouble_, trouble_) == trouble_;
         trouble_lasts_ =
@@ -70,7 +70,7 @@ void Follower::guarded(const std::function<void()>& what) {
 
 void Follower::make_room(const std::string& why, std::uint64_t missing, bool fails_host) {
     try {
-        const std::int64_t now = calls_.engine().now();
+        const std::int64_t now = calls_.engine().steady_now();
         const bool retries = space_.make_room(why, missing, fails_host, record_.folder, kept_,
                                               std::bind_front(&Assignment::wants, assignment()), now);
         changed();
@@ -124,7 +124,7 @@ void Follower::step() {
         fetch_.stop();
         obtaining_ = false;
         // Others still fetch what we have: what this machine alone needs done can wait.
-        again_at_ = calls_.engine().now() + kTidyEvery;
+        again_at_ = calls_.engine().steady_now() + kTidyEvery;
         trouble_.clear();
         if (begun_ && record_.told == begun_ && record_.told_ended) {
             begun_.reset();
@@ -177,7 +177,7 @@ bool Follower::is_behind() const {
 bool Follower::may_repair(const LocalRelease& release) {
     if (&release != kept_.current()) return true;
     const bool held_back = repairs_.holds_back(release.name);
-    const bool allowed = repairs_.take(release.name, calls_.engine().now());
+    const bool allowed = repairs_.take(release.name, calls_.engine().steady_now());
     if (held_back == allowed) calls_.changed(*this);
     return allowed;
 }
@@ -444,7 +444,7 @@ void Follower::give_up(const ReleaseName& release, const std::string& why) {
 
 void Follower::tick() {
     look();
-    const std::int64_t now = calls_.engine().now();
+    const std::int64_t now = calls_.engine().steady_now();
     guarded([&] { hooks_.tick(now); });
     if (!obtaining_ && trouble_.empty() && !kept_.damage().empty()) again_at_ = now;
     // Before the next request, which puts the inspection off.
@@ -491,12 +491,11 @@ void Follower::leave() {
 
 FollowView Follower::view() const {
     const LocalRelease* const used = kept_.current();
-    const std::int64_t now = calls_.engine().now();
-    FollowView view = view_of(assignment(), hooks(), used, now);
+    FollowView view = view_of(assignment(), hooks(), used, calls_.engine().now());
     view.refused = trust_.refused();
     view.head_refusal = trust_.standstill();
     if (const auto passed_at = hooks_.health().passed_at())
-        view.checked_ago = std::max<std::int64_t>(0, now - *passed_at);
+        view.checked_ago = calls_.engine().steady_now() - *passed_at;
     explain(view, {.error = trouble_.empty() ? fetch_.trouble() : trouble_,
                    .error_lasts = trouble_.empty() ? fetch_.keeps_failing() : trouble_lasts_,
                    .no_space = space_.failure(),

@@ -3,7 +3,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -42,7 +41,7 @@ KeptReleases::KeptReleases(const channel::Root& root, FollowRecord& record, Engi
       calls_(std::move(calls)),
       folders_(record.folder, record.placement),
       readers_(record.folder),
-      started_at_(engine.now()) {}
+      started_at_(engine.steady_now()) {}
 
 KeptReleases::Identity KeptReleases::identity() const {
     struct stat info {};
@@ -163,7 +162,7 @@ void KeptReleases::switch_to(const LocalRelease& release) {
                     "contains files that belong to no release", "move it away");
     const LocalRelease* const before = current();
     folders_.point_to(release.target());
-    if (before != nullptr) replaced_at_[before->folder] = engine_.now();
+    if (before != nullptr) replaced_at_[before->folder] = engine_.steady_now();
     drop_partial();
 }
 
@@ -193,9 +192,9 @@ std::string KeptReleases::damage() const {
 
 bool KeptReleases::current_was_changed(const LocalRelease& release) {
     constexpr std::int64_t kFilesPerSecond = 500;  // keeps the comparison near one percent of a core
-    if (record_.placement != Placement::kExchange || engine_.now() < compare_at_) return false;
+    if (record_.placement != Placement::kExchange || engine_.steady_now() < compare_at_) return false;
     const auto torrent = engine_.find(release.hash);
-    compare_at_ = engine_.now() + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
+    compare_at_ = engine_.steady_now() + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
     return !is_linked_tree(folders_.link(), folders_.path(release.target()));
 }
 
@@ -225,15 +224,16 @@ bool KeptReleases::may_be_needed(const LocalRelease& release) const {
     const auto replaced = replaced_at_.find(release.folder);
     const std::int64_t since = replaced == replaced_at_.end() ? started_at_ : replaced->second;
     if (release.used_at != 0 &&
-        (std::abs(engine_.now() - since) < kGraceSeconds || ReleaseReaders::are_mounts_hidden()))
+        (engine_.steady_now() - since < kGraceSeconds || ReleaseReaders::are_mounts_hidden()))
         return true;
     const auto torrent = torrent_of(release);
     return torrent && engine_.view(*torrent).peers_receiving > 0;
 }
 
 bool KeptReleases::is_in_use(const LocalRelease& release) {
-    return release.complete && (readers_.is_in_use(release.target(), engine_.now()) ||
-                                readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.now()));
+    return release.complete &&
+           (readers_.is_in_use(release.target(), engine_.steady_now()) ||
+            readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.steady_now()));
 }
 
 bool KeptReleases::tidy(std::size_t keep, const Wanted& wanted) {

@@ -106,7 +106,7 @@ void ReleaseFetch::package_failed(const std::string& why) {
     if (asking == nullptr) return;
     // A tracker that is only started again is back within a second.
     const std::int64_t wait = std::min(kLongestWait, std::int64_t{1} << std::min(in_vain_, 4));
-    asking->again_at = calls_.engine().now() + wait;
+    asking->again_at = calls_.engine().steady_now() + wait;
     ++in_vain_;
     const std::int64_t number = asking->name.number;
     trouble_ = fmt::format("cannot get {}: {}",
@@ -194,7 +194,7 @@ bool ReleaseFetch::look() {
     auto* const fetching = std::get_if<Fetching>(&state_);
     if (fetching == nullptr) return true;
     const TorrentView torrent = calls_.engine().view(fetching->torrent);
-    const std::int64_t now = calls_.engine().now();
+    const std::int64_t now = calls_.engine().steady_now();
     if (torrent.trouble == TroubleKind::kLocal || torrent.displaced) {
         trouble_ = torrent.trouble_text;
         fetching->stalled = true;
@@ -233,7 +233,8 @@ std::uint64_t ReleaseFetch::missing_space() const {
 }
 
 void ReleaseFetch::retry_soon() {
-    if (auto* const fetching = std::get_if<Fetching>(&state_)) fetching->again_at = calls_.engine().now() + 1;
+    if (auto* const fetching = std::get_if<Fetching>(&state_))
+        fetching->again_at = calls_.engine().steady_now() + 1;
 }
 
 bool ReleaseFetch::downloads() const {
@@ -257,14 +258,13 @@ void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent
     if (std::exchange(fetching.downloaded, torrent.downloaded) != torrent.downloaded || !waits ||
         fetching.fed_at == 0)
         fetching.fed_at = now;
-    fetching.stalled =
-        torrent.state == TorrentState::kStopped || std::abs(now - fetching.fed_at) >= kPatience;
-    fetching.unserved = fetching.downloads && std::abs(now - fetching.fed_at) >= kStallTime;
+    fetching.stalled = torrent.state == TorrentState::kStopped || now - fetching.fed_at >= kPatience;
+    fetching.unserved = fetching.downloads && now - fetching.fed_at >= kStallTime;
     fetching.rate = torrent.rate_down;
     constexpr std::int64_t kRateSettles = 8;  // seconds
     constexpr std::uint64_t kSoon = 30;       // seconds
-    fetching.far_from_done = now - torrent.started_at >= kRateSettles && torrent.rate_down > 0 &&
-                             torrent.left / torrent.rate_down > kSoon;
+    const bool has_settled = std::abs(calls_.engine().now() - torrent.started_at) >= kRateSettles;
+    fetching.far_from_done = has_settled && torrent.rate_down > 0 && torrent.left / torrent.rate_down > kSoon;
     const bool moved = std::exchange(fetching.left, torrent.left) != torrent.left || torrent.rate_down > 0 ||
                        !waits || torrent.done_at != 0 || fetching.explain_at == 0;
     if (!moved && now < fetching.explain_at) return;

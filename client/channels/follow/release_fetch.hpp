@@ -84,7 +84,7 @@ class ReleaseFetch {
     struct Idle {};
     struct Asking {
         channel::ReleaseName name;
-        std::int64_t again_at = 0;  ///< seconds since 1970; 0: an answer is on its way
+        std::int64_t again_at = 0;  ///< by Engine::steady_now(); 0: an answer is on its way
     };
     struct Fetching {
         channel::ReleaseName name;

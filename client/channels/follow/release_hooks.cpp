@@ -23,7 +23,7 @@ void ReleaseHooks::run(std::string_view event, const channel::ReleaseName& name)
     const LocalRelease* const release = record_.releases.find(name);
     if (release == nullptr) return;
     release_ = name;
-    if (event == "health") health_.start(calls_.engine().now());
+    if (event == "health") health_.start(calls_.engine().steady_now());
     calls_.run(follower_, hook_job(options_, event, channel_, *release, record_.folder));
 }
 
@@ -54,13 +54,13 @@ bool ReleaseHooks::begin_switch(const LocalRelease& release) {
 
 void ReleaseHooks::await_health() {
     stage_ = Stage::kFirstHealth;
-    health_until_ = calls_.engine().now() + options_.seconds;
+    health_until_ = calls_.engine().steady_now() + options_.seconds;
     run("health", release_);
 }
 
 std::optional<ReleaseHooks::Result> ReleaseHooks::ended(const HookResult& result) {
     const std::string why = refusal_of(result);
-    const std::int64_t now = calls_.engine().now();
+    const std::int64_t now = calls_.engine().steady_now();
     const auto finish = [&](Result::Of of, const char* option) {
         stage_ = Stage::kNone;
         return Result{of, release_, why.empty() ? why : option + why};

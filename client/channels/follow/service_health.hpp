@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <optional>
 #include <string>
 #include <utility>
@@ -16,7 +15,7 @@ class ServiceHealth {
         // A failure stays long enough for a rollout to see it.
         constexpr std::int64_t kMinFailure = 5;
         const std::int64_t pause = failure_.empty() ? interval : std::max(interval, kMinFailure);
-        return !runs() && (!ended_at_ || std::abs(now - *ended_at_) >= pause);
+        return !runs() && (!ended_at_ || now - *ended_at_ >= pause);
     }
     [[nodiscard]] bool runs() const { return started_at_.has_value(); }
     /// Why the last run has failed; empty: it has passed, or there was none.

@@ -1,13 +1,12 @@
 #include "client/channels/follow/space_shortage.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
 namespace shoal::daemon {
 
 bool SpaceShortage::is_freeing(std::int64_t now) const {
     constexpr std::int64_t kFreeingTime = 3;  // for files to be closed, and for the file system to catch up
-    return deleted_at_ && std::abs(now - *deleted_at_) < kFreeingTime;
+    return deleted_at_ && now - *deleted_at_ < kFreeingTime;
 }
 
 bool SpaceShortage::keep_reserve(unsigned percent, std::uint64_t incoming, KeptReleases& kept,

@@ -63,7 +63,7 @@ TrustedHead::Answer TrustedHead::offer(std::string_view bytes, channel::UnixSeco
             (standstill_.empty() || source == HeadSource::kTracker))
             standstill_ = expiry_reason(head.head, root(), now, tracker_now);
         const bool may_lag = source == HeadSource::kPeer ||
-                             (source == HeadSource::kTracker && now - replaced_at_ < kTrackerLag);
+                             (source == HeadSource::kTracker && std::abs(now - replaced_at_) < kTrackerLag);
         if (decision.verdict == channel::Verdict::kOlder && may_lag) return answer;
         if (answer.is_new) {
             answer.continues =

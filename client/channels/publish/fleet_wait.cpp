@@ -163,7 +163,7 @@ void FleetWait::record() {
 
 void FleetWait::soak(milliseconds time) {
     Clock::time_point soaked = Clock::now() + time;
-    std::int64_t ended_at = 0;  // seconds since 1970; 0 until then
+    std::int64_t ended_at = 0;  // 0 until then
     while (true) {
         auto progress = poll();
         if (progress) {
@@ -171,7 +171,7 @@ void FleetWait::soak(milliseconds time) {
                 soaked = Clock::now() + time;
                 ended_at = 0;
             }
-            if (ended_at == 0 && Clock::now() >= soaked) ended_at = std::time(nullptr);
+            if (ended_at == 0 && Clock::now() >= soaked) ended_at = steady_seconds();
             if (ended_at != 0 && time.count() > 0) require_reports_since(*progress, ended_at);
             if (ended_at != 0 && is_ready(*progress)) return;
         }

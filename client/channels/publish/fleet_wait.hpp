@@ -2,7 +2,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <ctime>
 #include <functional>
 #include <map>
 #include <optional>
@@ -13,6 +12,7 @@
 #include "client/channels/publish/change_plan.hpp"
 #include "client/channels/publish/publisher.hpp"
 #include "common/base/error.hpp"
+#include "common/base/steady_seconds.hpp"
 
 namespace shoal::client {
 
@@ -114,7 +114,7 @@ class FleetWait {
     Clock::time_point ends_at_;
     Clock::time_point wave_began_ = Clock::now();
     Clock::time_point shown_at_ = Clock::now();
-    std::int64_t since_ = std::time(nullptr) - kSilentHost;
+    std::int64_t since_ = steady_seconds() - kSilentHost;
     channel::Change change_;  ///< with the sequence of the newest head
     bool decides_ = false;    ///< see ChangeStep
     /// Read early, while a tracker answers.

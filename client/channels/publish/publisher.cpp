@@ -15,6 +15,7 @@
 #include "client/channels/tracker_api/tracker_json.hpp"
 #include "client/content/existing_content.hpp"
 #include "common/base/error.hpp"
+#include "common/base/steady_seconds.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/machine_name.hpp"
 #include "common/posix/secret_file.hpp"
@@ -110,7 +111,7 @@ std::int64_t Publisher::current_sequence() const {
 }
 
 std::vector<HostStatus> Publisher::hosts() const {
-    return read_hosts(trackers_.without_warnings().ask("hosts"), std::time(nullptr));
+    return read_hosts(trackers_.without_warnings().ask("hosts"), steady_seconds());
 }
 
 bool Publisher::publish(const channel::Publication& publication, bool others,

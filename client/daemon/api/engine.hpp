@@ -107,8 +107,10 @@ class Engine {
     [[nodiscard]] virtual bool has_same_tree(TorrentNumber torrent, const std::string& path) const = 0;
     /// Removed within the last minute.
     [[nodiscard]] virtual std::vector<TorrentNumber> recently_removed() const = 0;
-    /// Of the system clock, seconds since 1970.
+    /// Of the system clock, seconds since 1970. It is for timestamps and expiry dates, and may jump.
     [[nodiscard]] virtual std::int64_t now() const = 0;
+    /// For timeouts: see steady_seconds().
+    [[nodiscard]] virtual std::int64_t steady_now() const = 0;
 
     virtual AddResult add(const AddRequest& request) = 0;
     /// Torrents that `adds` adds, and that wait for their turn to join the swarm, are saved together at its

@@ -9,6 +9,7 @@
 #include "client/daemon/torrents/content_verifier.hpp"
 #include "client/daemon/torrents/torrent_registry.hpp"
 #include "client/daemon/torrents/torrent_upkeep.hpp"
+#include "common/base/steady_seconds.hpp"
 
 namespace shoal::daemon {
 
@@ -94,6 +95,7 @@ class SwarmEngine : public Engine {
         return parts_.removals.recent();
     }
     [[nodiscard]] std::int64_t now() const override { return parts_.clock(); }
+    [[nodiscard]] std::int64_t steady_now() const override { return steady_seconds(); }
     AddResult add(const AddRequest& request) override { return registry_.add(request); }
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
         return registry_.add_together(adds);

@@ -32,6 +32,7 @@ class FakeEngine : public Engine {
     SessionStats session_stats;
     SessionChange last_session_change;
     std::int64_t clock = 1'700'000'000;
+    std::int64_t clock_shift = 0;                  ///< by how much the time of day has been set
     std::map<TorrentNumber, std::string> unsaved;  ///< of those that are added together
     Merged merged;                                 ///< the answer for a duplicate
     mutable int detail_calls = 0;
@@ -88,7 +89,8 @@ class FakeEngine : public Engine {
     std::vector<int> availability(TorrentNumber) const override { return {}; }
     std::string torrent_file(TorrentNumber) const override { return {}; }
     std::vector<TorrentNumber> recently_removed() const override { return removed; }
-    std::int64_t now() const override { return clock; }
+    std::int64_t now() const override { return clock + clock_shift; }
+    std::int64_t steady_now() const override { return clock; }
     std::map<TorrentNumber, std::string> add_together(const std::function<void()>& adds) override {
         adds();
         return unsaved;

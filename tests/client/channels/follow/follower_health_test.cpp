@@ -45,6 +45,23 @@ TEST_F(FollowerHealthTest, AReleaseWhoseServiceNeverStartsIsRejected) {
     EXPECT_EQ(follower->view().why, "--health: probe exited with code 1");
 }
 
+TEST_F(FollowerHealthTest, SettingTheClockNeitherShortensNorExtendsTheTimeToStart) {
+    files.clock_shift = 86400;
+    end_program(1);
+    EXPECT_EQ(state(), "switched");
+    files.clock_shift = -86400;
+    ASSERT_EQ(pass_time(30), "probe");
+    end_program(1);
+    EXPECT_EQ(current(), "v1");
+}
+
+TEST_F(FollowerHealthTest, SettingTheClockBackDoesNotMakeAnOldCheckRecent) {
+    end_program(0);
+    files.clock += 8;
+    files.clock_shift = -86400;
+    EXPECT_EQ(follower->view().checked_ago, 8);
+}
+
 TEST_F(FollowerHealthTest, AReturnIsFinalAlthoughTheServiceRecoversSlowly) {
     end_program(0);
     say(head(3, 1));

@@ -171,6 +171,17 @@ TEST_F(ReleaseFetchTest, AsksForAManifestAgainSoonAndThenLessOften) {
     EXPECT_EQ(waits, (std::vector<std::int64_t>{0, 1, 3, 7, 15, 25, 35}));
 }
 
+TEST_F(ReleaseFetchTest, AsksAgainAlthoughTheClockWasSetBack) {
+    start();
+    say(head(1, 1));
+    wish.reset();
+    follower->package_failed("it is away");
+    files.clock_shift = -86400;
+    ++files.clock;
+    follower->tick();
+    EXPECT_TRUE(wish);
+}
+
 TEST_F(ReleaseFetchTest, StartsFromContentThatCameAlong) {
     start();
     say(head(1, 1));
