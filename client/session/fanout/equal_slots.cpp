@@ -147,7 +147,7 @@ void EqualSlots::set_depth(policy::PeerId id) {
     if (peer.rations && peer.connection.remote().address().is_loopback())
         blocks = std::max(blocks, kTunnelBlocks);
     // The leader's window limits the imports, and their round trip may be far longer too.
-    if (peer.role && peer.role->hidden && !peer.rations) blocks = UINT16_MAX;
+    if (peer.role && peer.role->hidden && !peer.role->shows_all && !peer.rations) blocks = UINT16_MAX;
     internals::set_request_depth(peer.connection, static_cast<int>(blocks));
 }
 

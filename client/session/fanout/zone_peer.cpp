@@ -115,6 +115,7 @@ void ZonePeer::apply_mode() {
     if (rations_) return;
     if (!hidden) return send({ZoneMessage::Kind::kShowAll});
     if (role_->pieces == 0) return;
+    role_->shows_all = true;
     send({ZoneMessage::Kind::kShowNone});
     for (const policy::PieceIndex piece : zone->member().imports().imports_from(id_))
         send({ZoneMessage::Kind::kShowPiece, piece});
@@ -234,6 +235,11 @@ bool ZonePeer::on_have_all() {
     return announced_many();
 }
 
+bool ZonePeer::on_have_none() {
+    role_->shows_all = false;
+    return false;
+}
+
 bool ZonePeer::announced_many() {
     // LeecherPeer has kept an origin's first HAVE_ALL from this plugin, so this one ends the rationing.
     rations_ = false;
@@ -272,7 +278,13 @@ void ZonePeer::sent_request(const lt::peer_request& block) {
     const auto zone = this->zone();
     if (zone == nullptr) return;
     zone->member().rates().requested(id_, policy::TimePoint::clock::now());
-    if (is_remote() && zone->member().imports().requested(id_, from_libtorrent(block.piece))) zone->act();
+    if (!is_remote()) return;
+    const policy::PieceIndex piece = from_libtorrent(block.piece);
+    policy::PieceImports& imports = zone->member().imports();
+    // The peer is about to withdraw this piece, and libtorrent could not repeat a request that it rejects.
+    if (role_->hidden && !rations_ && !imports.imports(id_, piece))
+        send({ZoneMessage::Kind::kShowPiece, piece});
+    if (imports.requested(id_, piece)) zone->act();
 }
 
 void ZonePeer::sent_piece(const lt::peer_request& block) {

@@ -63,6 +63,7 @@ class ZonePeer : public libtorrent::peer_plugin {
     bool on_dont_have(libtorrent::piece_index_t piece) override;
     bool on_bitfield(const libtorrent::bitfield& pieces) override;
     bool on_have_all() override;
+    bool on_have_none() override;
     bool on_request(const libtorrent::peer_request& block) override;
     bool on_piece(const libtorrent::peer_request& block, libtorrent::span<const char> bytes) override;
     bool on_reject(const libtorrent::peer_request& block) override;
