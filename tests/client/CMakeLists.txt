@@ -29,6 +29,7 @@ add_executable(policy_plugin_tests
   session/fanout/policy_plugin_test.cpp
   session/fanout/receive_window_test.cpp
   session/fanout/torrent_policy_test.cpp
+  session/fanout/zone_peer_test.cpp
   session/internals/connection_state_test.cpp
   session/internals/dial_now_test.cpp
   session/interop/added_places_test.cpp

@@ -77,6 +77,7 @@ class WirePeer {
     void slots(std::uint8_t kind) { send(wire::slots(wire::kSlotsId, kind)); }
     void zone(const policy::ZoneMessage& message) { send(wire::zone(wire::kZoneId, message)); }
     void have(policy::PieceIndex piece) { send(wire::have(piece)); }
+    void have_none() { send(wire::have_none()); }
 
     void read_handshake() { read(68); }
     /// The next message without its length; a keep-alive is empty.
