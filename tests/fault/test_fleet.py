@@ -57,6 +57,11 @@ class LostTracker(FleetCase):
         self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait; publish v4; pause 3", "expect v3",
                           "publish v4", "expect v4")
 
+    def test_the_numbers_continue_above_a_release_that_was_withdrawn_before_the_tracker_had_it(self):
+        self.play_in_turn("canary v2 10%,50%,100% operator", "publish v3 ci", "stop origin TERM",
+                          "stop tracker TERM; canary v4 50%,100% operator nowait; wait; heal; rollback operator",
+                          "publish v5 ci", "publish v6 ci", "expect v6")
+
     def test_a_waiting_job_sends_its_release_when_the_tracker_is_back(self):
         self.play_in_turn("publish v2", "stop tracker TERM; publish v3; pause 3", "expect v3")
 

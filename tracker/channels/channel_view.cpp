@@ -75,6 +75,7 @@ bool ChannelView::record(const channel::Change& next, std::string_view bytes) {
         (change && !next.is_later_than(*change)))
         return false;
     change = std::make_shared<const RecordedChange>(RecordedChange{next, std::string(bytes)});
+    used.add(next.replaces, 0);  // it may have been published while this tracker was down
     return true;
 }
 

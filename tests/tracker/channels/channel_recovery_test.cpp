@@ -64,6 +64,16 @@ TEST_F(RestoredTracker, NeedsOnlyTheHeadOfAReleaseThatItKeeps) {
     EXPECT_EQ(view().used, (channel::UsedNumbers{3, 4})) << "the two missed heads may have had new releases";
 }
 
+TEST_F(RestoredTracker, CountsTheNumberOfAReleaseThatItKnowsOnlyFromItsRollback) {
+    using channel::Change;
+    const channel::SignedHead head = made(1, 6).head;
+    ASSERT_EQ(table_.point(kName, channel::write_head(head), channel::test::kNow).outcome, Result::kTaken);
+    const Change rollback{
+        .action = Change::Action::kRollback, .desired = head.head.newest(), .replaces = 4, .sequence = 6};
+    table_.record_change(kName, channel::sign_change(rollback, kName, channel::test::key(2)));
+    EXPECT_EQ(view().used, (channel::UsedNumbers{4, 6}));
+}
+
 TEST_F(RestoredTracker, TrustsOnlyALaterHeadWithAValidSignature) {
     EXPECT_EQ(recover(9, 9, 3), Result::kRefused);
     EXPECT_EQ(recover(2, 1), Result::kRefused);
