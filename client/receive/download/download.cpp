@@ -395,29 +395,34 @@ void Download::tick(TimePoint now) {
             claim_.checking()(transfer_.check()->progress());
             restarts_timeout_ = true;
         } else if (phase_ == Phase::kSeeding) {
-            if (!seed_.poll(report_status(now), now)) finish();
+            const TorrentStatus status = read_status(now);
+            if (!seed_.poll(status, now)) return finish();
+            if (now - last_report_ >= kReportEvery) report(status, now);
         } else if (now - last_report_ >= kReportEvery) {
-            supervise(report_status(now), now);
+            const TorrentStatus status = read_status(now);
+            report(status, now);
+            supervise(status, now);
         }
     });
 }
 
-TorrentStatus Download::report_status(TimePoint now) {
+TorrentStatus Download::read_status(TimePoint now) {
     if (std::exchange(restarts_timeout_, false)) health_.content_begins(now - claim_.inherited_stall());
-    const bool done = phase_ == Phase::kSeeding;
     if (const auto warning = health_.trackers().warning(now)) listener_.on_warning(*warning);
     TorrentStatus status = swarm_.status(transfer_.id());
     if (status.pieces > 0) status.pieces = content_.wanted_pieces;
     health_.look(status, now);
-    if (now - last_report_ >= kReportEvery) {
-        last_report_ = now;
-        DownloadProgress progress = health_.measure(status, done, now);
-        if (!done && health_.without_progress(now) >= kStalledAfter) progress.stalled = why_stalled(status);
-        listener_.on_progress(progress);
-        // A download that ends at once leaves this to its destructor, because the disk would delay its end.
-        if (done) replaced_.free_deleted();
-    }
     return status;
+}
+
+void Download::report(const TorrentStatus& status, TimePoint now) {
+    const bool done = phase_ == Phase::kSeeding;
+    last_report_ = now;
+    DownloadProgress progress = health_.measure(status, done, now);
+    if (!done && health_.without_progress(now) >= kStalledAfter) progress.stalled = why_stalled(status);
+    listener_.on_progress(progress);
+    // A download that ends at once leaves this to its destructor, because the disk would delay its end.
+    if (done) replaced_.free_deleted();
 }
 
 void Download::supervise(const TorrentStatus& status, TimePoint now) {

@@ -93,8 +93,10 @@ class Download {
     void on_resume_data(const ResumeDataReady& data);
     void on_failed(const TorrentFailed& failure, TimePoint now);
 
-    /// Returns the torrent's status, which the listener gets once a second.
-    TorrentStatus report_status(TimePoint now);
+    /// Returns the torrent's status, updates the download's health with it, and warns of failing trackers.
+    TorrentStatus read_status(TimePoint now);
+    /// Gives the listener the progress. Call it once a second.
+    void report(const TorrentStatus& status, TimePoint now);
     /// Applies the timeout, asks for peers, and saves the progress.
     void supervise(const TorrentStatus& status, TimePoint now);
     [[noreturn]] void time_out(const TorrentStatus& status) const;

@@ -427,6 +427,20 @@ TEST_F(DownloadSteps, StartFromAnOlderVersionWhereAnEarlierRunGotNothing) {
     EXPECT_THAT(torrent().spec.have, ElementsAre(true, true));
 }
 
+TEST_F(DownloadSteps, ReportSeedingOnlyIfItGoesOn) {
+    for (const auto seed_for : {0h, 1h}) {
+        options_.goals.seed_for = seed_for;
+        fs::remove_all(target_ / "show");
+        progress_.reset();
+        start();
+        now_ += 1s;  // so that a report is due at the delivery
+        finish();
+        expect_delivered();
+        EXPECT_EQ(download_->over(), seed_for == 0h);
+        EXPECT_EQ(progress_ && progress_->done, seed_for > 0h);
+    }
+}
+
 TEST_F(DownloadSteps, ServeNothingThatWasChangedMeanwhile) {
     options_.goals.seed_for = 1h;
     start();
