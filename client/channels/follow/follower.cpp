@@ -465,7 +465,7 @@ void Follower::reopen(const LocalRelease& release) {
         log::warning("a release was modified: downloading it again",
                      {{"channel", name()}, {"release", std::to_string(release.name.number)}});
     if (record_.told == release.name) record_.told_ended = false;  // who uses it has read the wrong one
-    kept_.reopen(release);
+    fetch_.reopen(release);
 }
 
 void Follower::set_host(std::string host) {

@@ -293,21 +293,28 @@ void KeptReleases::discard(const LocalRelease& release) {
     drop_partial();
 }
 
+std::optional<channel::Package> KeptReleases::own_package(const LocalRelease& release,
+                                                          channel::ChunkIndexIs index) const {
+    const auto torrent = engine_.find(release.hash);
+    if (!torrent || release.signed_bytes.empty()) return std::nullopt;
+    try {
+        channel::Package own{
+            channel::read_signed_release(release.signed_bytes, release.signature, root_, "a release"),
+            read_file(engine_.torrent_file(*torrent), client::kMaxManifestOfRelease)};
+        if (!channel::manifest_problem(own.release.release, own.manifest, index).empty()) return std::nullopt;
+        return own;
+    } catch (const Error&) {
+        return std::nullopt;  // its key was replaced, for example
+    }
+}
+
 std::string KeptReleases::package(const channel::Sha256& digest) const {
     const LocalRelease* const release = record_.releases.with_digest(digest);
     const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
-    if (!torrent || release->signed_bytes.empty()) return {};
-    if (needs_repair(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
-    try {
-        const auto signed_release =
-            channel::read_signed_release(release->signed_bytes, release->signature, root_, "a release");
-        const std::string manifest = read_file(engine_.torrent_file(*torrent), client::kMaxManifestOfRelease);
-        // A manifest that came from peers lacks the chunk index.
-        if (!channel::manifest_problem(signed_release.release, manifest).empty()) return {};
-        return channel::write_package(signed_release, manifest);
-    } catch (const Error&) {
-        return {};  // its key was replaced, for example
-    }
+    if (!torrent || needs_repair(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
+    // A manifest that came from peers lacks the chunk index.
+    const auto own = own_package(*release, channel::ChunkIndexIs::kRequired);
+    return own ? channel::write_package(own->release, own->manifest) : "";
 }
 
 std::uint64_t KeptReleases::bytes_to_download(const channel::Package& next) const {

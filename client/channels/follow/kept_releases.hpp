@@ -80,8 +80,11 @@ class KeptReleases {
     bool free_space(std::uint64_t bytes, bool with_previous, const Wanted& wanted);
     /// Deletes an unfinished download with all its data. That is not saved yet.
     void discard(const LocalRelease& release);
-    /// Returns a release as a channel::Package, or an empty string if it is not here or not signed by the
-    /// root's keys.
+    /// Returns the signed release and the manifest of its torrent, or nothing if one is missing or the root's
+    /// keys have not signed it.
+    [[nodiscard]] std::optional<channel::Package> own_package(const LocalRelease& release,
+                                                              channel::ChunkIndexIs index) const;
+    /// Returns the bytes of an intact release's package for a tracker, or an empty string.
     [[nodiscard]] std::string package(const channel::Sha256& digest) const;
     /// Estimates how much of a release this host would download, if it began with the current one. Throws
     /// Error.

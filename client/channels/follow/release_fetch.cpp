@@ -53,9 +53,19 @@ void ReleaseFetch::begin(const channel::ReleaseName& name) {
             return;
         }
     }
+    if (for_repair_ && for_repair_->release.name() == name) {
+        fetch_package(*for_repair_, "");
+        for_repair_.reset();
+        return;
+    }
     if (std::exchange(asked_, name) != name) in_vain_ = 0;
     state_ = Asking{name, 0};
     calls_.ask_for_release(follower_, name);
+}
+
+void ReleaseFetch::reopen(const LocalRelease& release) {
+    for_repair_ = kept_.own_package(release, channel::ChunkIndexIs::kOptional);
+    kept_.reopen(release);
 }
 
 void ReleaseFetch::stop() {
@@ -130,6 +140,10 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
         package_failed(failure.what());
         return false;
     }
+    return fetch_package(std::move(package), content);
+}
+
+bool ReleaseFetch::fetch_package(channel::Package package, const std::string& content) {
     in_vain_ = 0;
     const manifest::Manifest facts = manifest::parse_manifest(package.manifest, "the release");
     released_ = package.release;

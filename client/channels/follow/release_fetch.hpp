@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "channel/publication.hpp"
 #include "channel/release.hpp"
 #include "channel/root.hpp"
 #include "client/channels/follow/follower_calls.hpp"
@@ -33,6 +34,9 @@ class ReleaseFetch {
 
     /// @param name  its number may be 0, for a release of which only the digest is known
     void begin(const channel::ReleaseName& name);
+    /// Prepares a repair. The next begin() for this release uses the manifest that is here, because the
+    /// trackers may be down or have dropped the release.
+    void reopen(const LocalRelease& release);
     /// Its torrent goes on, and is found by the next begin().
     void stop();
     /// What holds it up; empty: nothing.
@@ -106,6 +110,7 @@ class ReleaseFetch {
         channel::ReleaseName name;
     };
 
+    bool fetch_package(channel::Package package, const std::string& content);
     bool fetch(const LocalRelease& release, AddRequest request);
     /// Somebody else's torrent of the daemon has the very content, in another place.
     void copy_from(const TorrentView& other, const LocalRelease& release, const std::string& manifest);
@@ -122,8 +127,9 @@ class ReleaseFetch {
     std::variant<Idle, Asking, Fetching, WritingOut> state_;
     std::string trouble_;
     std::optional<channel::SignedRelease> released_;
-    channel::ReleaseName asked_;  ///< last
-    int in_vain_ = 0;             ///< times, one after the other, that its manifest was asked for
+    std::optional<channel::Package> for_repair_;  ///< from reopen() until the release has a torrent again
+    channel::ReleaseName asked_;                  ///< last
+    int in_vain_ = 0;  ///< times, one after the other, that its manifest was asked for
 };
 
 }  // namespace shoal::daemon

@@ -49,6 +49,38 @@ class Recovery(FollowingCase):
         self.assertIn("release 1: the trackers know no host that has it", rollback("1"))
         self.assertEqual(rollback("2"), "")
 
+    def test_a_release_that_the_tracker_has_dropped_is_repaired(self):
+        """Another host has rejected that release, so the tracker keeps the one before it instead."""
+        machine, other = Machine(self, "one"), Machine(self, "other")
+        machine.follow()
+        other.follow()
+        self.release(1)
+        wait_until(lambda: [host["state"] for host in self.hosts()] == ["healthy"] * 2, "two hosts")
+        other.follow("--check", "/bin/false")
+        content = self.release(2)
+        other.wait("failed", 2)
+        machine.wait("healthy", 2)
+        machine.follow("--check", "/bin/false")
+        for number in (3, 4):
+            self.release(number)
+            machine.wait("failed", number)
+        status = json.loads(self.shoal("channel", "status", "camera/latest", "--json"))
+        self.assertEqual([release["number"] for release in status["releases"]], [1, 3, 4])
+        self.assertEqual(machine.current(), {"today": content})
+        (machine.to / "current" / "today").write_bytes(bytes(len(content)))
+        wait_until(lambda: machine.current() == {"today": content}, "the repair")
+
+    def test_a_repair_needs_no_tracker(self):
+        machine = Machine(self, "one")
+        machine.follow()
+        content = self.release(1)
+        machine.wait("healthy", 1)
+        self.tracker.stop()
+        (machine.to / "current" / "today").chmod(0o755)
+        wait_until(lambda: machine.daemon.output().count("release downloaded") == 2, "the repair")
+        self.assertEqual(machine.current(), {"today": content})
+        self.assertFalse(os.access(machine.to / "current" / "today", os.X_OK))
+
     def test_a_reinstalled_host_counts_once_and_keeps_its_releases(self):
         machine, neighbour = Machine(self, "one"), Machine(self, "same-name-and-address")
         machine.follow()
