@@ -56,7 +56,8 @@ void HookRunner::cancel(const std::string& event, std::int64_t torrent) {
 }
 
 std::optional<HookRunner::TimePoint> HookRunner::deadline() const {
-    if (!ended_.empty()) return TimePoint::min();
+    // The clock's epoch is in the past. min() would overflow when the caller subtracts the current time.
+    if (!ended_.empty()) return TimePoint();
     if (running_.empty()) return std::nullopt;
     return std::ranges::min_element(running_, {}, &Running::deadline)->deadline;
 }

@@ -84,6 +84,15 @@ TEST_F(HookRunnerTest, SaysWhyAProgramDidNotStart) {
     EXPECT_THAT(results[0].not_started, HasSubstr("No such file"));
 }
 
+TEST_F(HookRunnerTest, NoTimeIsLeftToWaitAfterAProgramDidNotStart) {
+    now += std::chrono::hours(1);
+    HookJob job;
+    job.command = {"/no/such/program"};
+    runner.submit(std::move(job), now);
+    const std::chrono::duration<double> left = runner.deadline().value() - now;
+    EXPECT_LE(left.count(), 0);
+}
+
 TEST_F(HookRunnerTest, KillsWhatRunsTooLongWithItsChildren) {
     HookJob job = shell("sleep 600 & echo $!; wait");
     job.time_limit = std::chrono::seconds(10);

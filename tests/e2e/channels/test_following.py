@@ -137,6 +137,17 @@ class Following(FollowingCase):
         threads = pathlib.Path(f"/proc/{machine.daemon.process.pid}/task")
         wait_until(lambda: not any(children.read_text() for children in threads.glob("*/children")), "the check was ended")
 
+    def test_a_check_whose_program_is_missing_has_failed(self):
+        check = self.script("check", "true")
+        machine = Machine(self, "one")
+        machine.follow("--check", check)
+        first = self.release(1)
+        machine.wait("healthy", 1)
+        os.remove(check)
+        self.release(2)
+        self.assertIn(f"{check}: No such file", machine.wait("failed", 2)["why"])
+        self.assertEqual(machine.current(), {"today": first})
+
     def test_a_new_release_ends_the_download_of_the_last(self):
         random_file(self.content, 6_000_000)  # more than one piece
         self.publish()
