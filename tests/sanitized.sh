@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # End-to-end and fault tests with programs that are built with the address and undefined-behaviour sanitizers, as root.
-#   tests/sanitized.sh [ctest options]      for example: tests/sanitized.sh -R test_daemon; all but four without any
+#   tests/sanitized.sh [ctest options]      for example: tests/sanitized.sh -R test_daemon; all but three without any
 # It fails where a test does, and where a program reported something, whether or not a test looked at it: the reports are in
 # build/clang/reports. SHOAL_PRESET=fuzz takes that build instead, where it is there already.
 set -euo pipefail
@@ -14,10 +14,8 @@ cmake --build --preset "$preset" --target {shoal,shoal-tracker,torrentgen}_manua
 rm -rf "$reports"
 mkdir -p "$reports"
 
-# The sanitizers cannot run these four. Without a free descriptor UBSan gets no pipe to probe memory with, and calls every object invalid.
-# heaptrack and ASan both want to be malloc. LeakSanitizer needs /proc.
-impossible='FewDescriptors.test_at_the_end_lose_no_torrent|ManyTorrents.test_a_daemon_that_runs_out_of_descriptors|Idle.test_whose_the_memory_is'
-impossible+='|Portable.test_transfers_in_an_empty_root_directory'
+# The sanitizers cannot run these three. LeakSanitizer needs /proc, and a free descriptor at the exit. heaptrack and ASan both replace malloc.
+impossible='Portable.test_transfers_in_an_empty_root_directory|FewDescriptors.test_at_the_end_lose_no_torrent|Idle.test_whose_the_memory_is'
 failed=0
 ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:log_path=$reports/report \
     UBSAN_OPTIONS=print_stacktrace=1:log_path=$reports/report \

@@ -9,6 +9,7 @@ from fleet_run.checker import Violation
 from fleet_run.episode import Episode
 from fleet_run.generator import generate
 from fleet_run.script import Script
+from shoal_testing.tools import without_vptr_checks
 
 
 class FleetCase(unittest.TestCase):
@@ -106,6 +107,7 @@ class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):
         self.play_in_turn("make-read-only node2; canary v2 label=node1,100% ci tolerant; wait", "expect v2")
 
+    @without_vptr_checks()
     def test_a_release_is_repaired_although_its_check_has_failed(self):
         self.play_in_turn("publish v2 ci", "publish v3 ci", "limit-descriptors node1; delete node1 releases large; pause 3")
 

@@ -15,7 +15,7 @@ import unittest
 from blobs_support import COUNT, BlobsTest
 from daemon_support import DaemonTest, wait_until
 from shoal_testing.processes import PATIENCE, run
-from shoal_testing.tools import program
+from shoal_testing.tools import program, without_vptr_checks
 
 
 class ManyTorrents(BlobsTest):
@@ -344,6 +344,7 @@ class ManyTorrents(BlobsTest):
         wait_until(lambda: {row["state"] for row in self.rows(daemon)} <= {"seeding", "error"}, "each done or stopped")
         return {row["name"]: row["error"] for row in self.rows(daemon) if row["state"] == "error"}
 
+    @without_vptr_checks()
     def test_a_daemon_that_runs_out_of_descriptors_names_each_blob_and_goes_on(self):
         daemon = self.other_daemon(self.folder / "copies")
         pid = daemon.process.pid

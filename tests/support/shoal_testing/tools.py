@@ -1,9 +1,11 @@
 """Finding the programs under test and the other clients. A missing tool is a failure, never a skip."""
 
+import contextlib
 import os
 import pathlib
 import shutil
 import tempfile
+from unittest import mock
 
 _DEBIAN_PACKAGES = {
     "aria2c": "aria2",
@@ -72,3 +74,13 @@ def tool(name):
 def traced(log, calls):
     """The prefix of a command that logs these system calls with the paths of their files. LeakSanitizer cannot run under a tracer."""
     return [tool("strace"), "-fyo", log, "-e", f"trace={calls}", "-E", "LSAN_OPTIONS=detect_leaks=0"]
+
+
+@contextlib.contextmanager
+def without_vptr_checks():
+    """For programs that run out of descriptors. UBSan then gets no pipe to probe memory with, and calls every polymorphic object invalid."""
+    with tempfile.NamedTemporaryFile(buffering=0) as suppressions:
+        suppressions.write(b"vptr:*\n")
+        os.chmod(suppressions.name, 0o644)  # a service runs as another user
+        with mock.patch.dict(os.environ, UBSAN_OPTIONS=f"{os.environ.get('UBSAN_OPTIONS', '')}:suppressions={suppressions.name}"):
+            yield
