@@ -177,6 +177,7 @@ shoal_unit_test(content_tests
 shoal_unit_test(send_tests
   LIBRARIES shoal_publish
   SOURCES
+    channels/publish/local_daemon_test.cpp
     channels/publish/release_content_test.cpp
     channels/publish/release_rule_test.cpp
     channels/publish/scan_pace_test.cpp

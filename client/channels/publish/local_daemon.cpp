@@ -10,6 +10,7 @@
 #include "client/remote/torrent_calls.hpp"
 #include "client/send/content_snapshot.hpp"
 #include "common/base/error.hpp"
+#include "common/base/time_of_day.hpp"
 #include "common/text/base64.hpp"
 #include "manifest/manifest.hpp"
 
@@ -132,30 +133,35 @@ std::filesystem::path LocalDaemon::folder() const {
 }
 
 std::vector<LocalDaemon::Place> LocalDaemon::places() const {
-    const json all = client_->call(
-        "torrent-get",
-        {{"fields", {"id", "name", "downloadDir", "labels", "hashString", "peersConnected", "shoalSource"}}});
+    const json all = client_->call("torrent-get", {{"fields",
+                                                    {"id", "name", "downloadDir", "labels", "hashString",
+                                                     "peersConnected", "shoalSource", "addedDate"}}});
     std::vector<Place> places;
     for (const json& one : all.at("torrents"))
         places.push_back({one.at("id"), one.at("downloadDir").get<std::string>(), one.at("name"),
                           one.at("labels").get<std::vector<std::string>>(), one.at("hashString"),
-                          one.value("peersConnected", 0), one.value("shoalSource", false)});
+                          one.value("peersConnected", 0), one.value("shoalSource", false),
+                          std::chrono::system_clock::from_time_t(one.value("addedDate", std::time_t{0}))});
     return places;
 }
 
-void LocalDaemon::keep_only(const std::string& channel, const std::set<std::string>& kept) {
+void LocalDaemon::keep_only(const std::string& channel, const std::set<std::string>& kept,
+                            const std::string& previous) {
     std::vector<Place> served = places();
     std::erase_if(served, [&](const Place& place) {
         return place.torrent == torrent_ ||
                !(place.is_snapshot_of(channel) ||
                  (place.is_source && std::ranges::count(place.labels, channel) > 0));
     });
-    std::int64_t last_kept = 0;
+    std::int64_t last_release = 0;
     for (const Place& place : served)
-        if (kept.contains(place.hash)) last_kept = std::max(last_kept, place.torrent);
+        if (kept.contains(place.hash) || place.hash == previous)
+            last_release = std::max(last_release, place.torrent);
+    const auto recent = time_of_day() - std::chrono::hours(1);
     for (Place& place : served) {
-        if (kept.contains(place.hash) || (last_kept != 0 && place.torrent > last_kept)) continue;
-        if (place.peers > 0 && !kept.empty()) continue;  // a slow host finishes the release that it has begun
+        const bool may_be_published = last_release != 0 ? place.torrent > last_release : place.added > recent;
+        // A slow host finishes the release that it has begun.
+        if (!kept.empty() && (kept.contains(place.hash) || may_be_published || place.peers > 0)) continue;
         std::erase(place.labels, channel);
         if (!place.labels.empty()) {
             client_->call("torrent-set", {{"ids", {place.torrent}}, {"labels", place.labels}});

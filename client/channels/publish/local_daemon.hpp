@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <memory>
@@ -44,6 +45,7 @@ class LocalDaemon {
         std::string hash;
         int peers = 0;
         bool is_source = false;  ///< a publisher has added it
+        std::chrono::system_clock::time_point added;
 
         [[nodiscard]] bool is_snapshot_of(const std::string& channel) const;
     };
@@ -61,10 +63,13 @@ class LocalDaemon {
     [[nodiscard]] std::vector<Place> places() const;
     /// Stops serving the releases of a channel that are not in `kept`, unless another channel has them too.
     /// It deletes their snapshots, but never a source.
-    /// What was added after the last of the earlier kept releases stays, because another job may be about to
-    /// publish it.
+    /// What was added after the last of the earlier releases stays, because another job may be about to
+    /// publish it. If the daemon has none of those releases, what was added in the last hour stays.
     /// @param kept  info-hashes; empty: the channel is removed
-    void keep_only(const std::string& channel, const std::set<std::string>& kept);
+    /// @param previous  the info-hash of the release that was current when this job began, which need not be
+    /// kept
+    void keep_only(const std::string& channel, const std::set<std::string>& kept,
+                   const std::string& previous = {});
     /// Their content stays.
     void remove(const std::vector<std::int64_t>& torrents);
     /// Does it serve the content by now? Throws Error where it cannot: say it may not read it.

@@ -225,10 +225,13 @@ void wait_and_finish(FleetWait& wait, const PublishOptions& options) {
     if (!options.staged) wait.finish();  // otherwise the rollout does
 }
 
-void drop_old_releases(const Publisher& publisher, LocalDaemon& daemon, Job& job) {
+/// @param before  the head that was current when the job began
+void drop_old_releases(const Publisher& publisher, const std::optional<CurrentHead>& before,
+                       LocalDaemon& daemon, Job& job) {
     try {
         const ChannelTrackers trackers = publisher.trackers().without_warnings();
-        daemon.keep_only(publisher.root().name, trackers.kept_torrents(trackers.history()));
+        daemon.keep_only(publisher.root().name, trackers.kept_torrents(trackers.history()),
+                         before && before->said.release ? announced_hash(before->said.release->release) : "");
     } catch (const Error& failure) {
         job.warn()(
             fmt::format("{}: the daemon serves older releases until the next publication", failure.what()));
@@ -331,7 +334,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                 fmt::format("the daemon serves {}: leave it unchanged until the followers have it",
                             printable(create.content.string())));
         LocalDaemon daemon = content.leave_with_daemon();
-        drop_old_releases(publisher, daemon, job);
+        drop_old_releases(publisher, current, daemon, job);
         if (!options.wait) return;
         FleetWait wait = wait_for_hosts(publisher, options, announced, content.seed().manifest, job,
                                         [&](auto time) { return job.stop.wait_for(time); });

@@ -26,13 +26,13 @@ std::optional<channel::Change> change_in(const nlohmann::json& status, const cha
     return channel::read_change(decode_base64(change.value("signed", "")).value_or(""), root);
 }
 
+}  // namespace
+
 std::string announced_hash(const channel::Release& release) {
     constexpr std::size_t kDigits = 40;  // a v2 hash is truncated in announces (BEP 52)
     return release.info_hash_v1 ? hex(channel::view(*release.info_hash_v1))
                                 : hex(channel::view(release.info_hash_v2.value())).substr(0, kDigits);
 }
-
-}  // namespace
 
 std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std::int64_t now) {
     return read_tracker_json("the tracker", [&] {

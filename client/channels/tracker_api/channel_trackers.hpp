@@ -26,6 +26,9 @@ inline constexpr std::chrono::seconds kWatcherInterval{15};
 /// Returns what is due for renewal according to a channel's status, as a tracker sends it.
 std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std::int64_t now);
 
+/// Returns the release's info-hash in hex, as trackers and daemons list it.
+std::string announced_hash(const channel::Release& release);
+
 /// All trackers of one channel, for who publishes. A head is said to each of them. One that cannot be reached
 /// is told of and left out: followers hear of the head from the others, and it takes the next one again.
 /// Throws Error as ChannelTracker, and kNoPeer where none can be reached.

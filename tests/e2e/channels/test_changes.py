@@ -82,6 +82,15 @@ class Publisher(WaitingCase):
         self.assertEqual(served(), {"v1": ["second"]})
         self.assertEqual(len(list(self.folder.glob("v?/today"))), 5)
 
+    def test_its_daemon_keeps_what_another_job_is_about_to_publish(self):
+        daemon = start_local_daemon(self)
+        other, manifest = self.version(2), self.folder / "other.torrent"
+        self.run_program("torrentgen", "create", other, "-o", manifest)
+        daemon.rpc("torrent-add", filename=str(manifest), labels=["camera/latest"], source=True, **{"download-dir": str(other.parent)})
+        self.publish_and_wait(1)
+        served = daemon.rpc("torrent-get", fields=["downloadDir"])["torrents"]
+        self.assertCountEqual([os.path.basename(one["downloadDir"]) for one in served], ["v1", "v2"])
+
     def test_the_checkpoint_of_an_interrupted_run_is_no_content(self):
         directory = random_file(self.folder / "model/weights", 1000).parent
         channel = self.write("model/camera-latest.channel", (self.folder / "camera-latest.channel").read_bytes())
