@@ -64,6 +64,18 @@ class Checks(ProgramTest):
             history.confirm(name)
             self.assert_violates(checker.WITHDRAWN, history.rolled_back, name)
 
+    def test_a_rollback_may_lead_to_an_earlier_release_with_the_same_content(self):
+        def after(*names):
+            history = History()
+            history.confirm("v1")
+            for name in names:
+                history.request(name)
+            history.confirm("v3")
+            return history
+
+        after("v3", "v2", "v3").rolled_back("v3")
+        self.assert_violates(checker.WITHDRAWN, after("v2", "v3", "v3").rolled_back, "v3")
+
     def test_scripts(self):
         script = generate(7, 400)
         self.assertEqual(Script.parse(str(script)), generate(7, 400))

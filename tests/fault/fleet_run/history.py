@@ -15,6 +15,8 @@ class History:
         self.before = set()  # the fleet ran one of these before `confirmed`; empty if that is unknown
         self.maybe_finished = set()  # contents whose job may have succeeded, so that a failure need not be undone
         self._requested = set()  # since `confirmed`
+        self._last_named = None  # the content that the last job has requested or staged
+        self._published_twice = set()  # since `confirmed`, with other content in between, so that two releases have it
         self._permitted = set()  # pairs of a content and a host that a job has told to run it; None stands for all hosts
         self._withdrawn = {}  # for a content, the one to which the fleet has returned from it
         self._attempts = {}  # by content, the hosts that have rejected it since a job last asked for it
@@ -29,7 +31,13 @@ class History:
         require(known or number > highest_before, TRUTH, f"release {number} follows release {highest_before}")
         self.releases[number] = name
 
+    def _name(self, name):
+        if name in self._requested and name != self._last_named:
+            self._published_twice.add(name)
+        self._last_named = name
+
     def request(self, name, only_host=None):
+        self._name(name)
         self.expected = self._undone_to = None
         self._requested.add(name)
         self._permitted.add((name, only_host))
@@ -37,6 +45,7 @@ class History:
         self._attempts.pop(name, None)
 
     def stage(self, name):
+        self._name(name)
         self._may_stay |= name != self.confirmed
         if self.expected != self.confirmed:
             self.expected = None
@@ -49,6 +58,8 @@ class History:
 
     def confirm(self, name):
         self._may_stay = name == self._undone_to or (name == self.confirmed and (self._may_stay or bool(self._requested - {name})))
+        self._may_stay |= name in self._published_twice
+        self._published_twice = set()
         if name != self.confirmed:
             self.before = ({self.confirmed} | self._requested) - {name} if self.confirmed and name in self._requested else set()
         elif self.before:
