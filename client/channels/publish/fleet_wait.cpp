@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
+#include "client/channels/tracker_api/host_reports.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"
 
@@ -72,10 +74,10 @@ void FleetWait::expect(std::string title, channel::Wave wave) {
     wave_.share = wave.share;
     wave_.labels = std::move(wave.labels);
     wave_began_ = shown_at_ = Clock::now();
+    empty_since_.reset();
 }
 
-std::optional<channel::InfoHash> FleetWait::torrent_of_earlier(
-    const std::optional<channel::ReleaseName>& release) {
+std::optional<channel::InfoHash> FleetWait::torrent_of(const std::optional<channel::ReleaseName>& release) {
     if (!release) return std::nullopt;
     auto& torrent = torrents_[release->digest];
     try {
@@ -87,7 +89,7 @@ std::optional<channel::InfoHash> FleetWait::torrent_of_earlier(
 }
 
 void FleetWait::send_head(const std::optional<channel::InfoHash>& torrent) {
-    const auto of_others = torrent_of_earlier(wave_.others);
+    const auto of_others = torrent_of(wave_.others);
     send(has_wave_ ? std::optional(wave_) : std::nullopt,
          wave_.share == channel::kBuckets ? torrent : of_others, ends_at_);
 }
@@ -167,7 +169,8 @@ void FleetWait::soak(milliseconds time) {
     while (true) {
         auto progress = poll();
         if (progress) {
-            if (std::ranges::any_of(progress->missing, &HostStatus::is_silent)) {
+            if (progress->hosts == 0) until_ready();  // other hosts have to pass the whole soak
+            if (progress->hosts == 0 || std::ranges::any_of(progress->missing, &HostStatus::is_silent)) {
                 soaked = Clock::now() + time;
                 ended_at = 0;
             }
@@ -203,6 +206,7 @@ std::optional<WaveProgress> FleetWait::poll() {
     } catch (const Error& failure) {
         if (failure.code() != ExitCode::kNoPeer) throw;
         warn_once(tracker_warning_, failure.what());
+        empty_since_.reset();
         return std::nullopt;
     }
     const WaveProgress& progress = result_ = assess(hosts);
@@ -210,17 +214,36 @@ std::optional<WaveProgress> FleetWait::poll() {
         warn_once(skip_warning_,
                   fmt::format("skipping {}: {}", count_of(progress.skipped.size(), "silent host"),
                               host_names(progress.skipped, false)));
-    std::erase_if(hosts, [&](const HostStatus& host) {
-        return host.is_silent() || host.sequence != change_.sequence || host.reports_on(change_.assigned());
+    std::vector<HostStatus> diverged;
+    std::ranges::copy_if(hosts, std::back_inserter(diverged), [&](const HostStatus& host) {
+        return !host.is_silent() && host.sequence == change_.sequence && !host.reports_on(change_.assigned());
     });
-    if (!hosts.empty())
+    if (!diverged.empty())
         throw Error(ExitCode::kRefused, title_,
                     fmt::format("hosts already have another head with sequence {}: {}", change_.sequence,
-                                host_names(hosts, false)),
+                                host_names(diverged, false)),
                     "publish again");
     const bool all_failed = progress.hosts > 0 && progress.failed.size() == progress.hosts;
     if (all_failed || limit_.exceeded(progress.failed.size(), progress.hosts)) stop(progress);
+    if (progress.hosts > 0)
+        empty_since_.reset();
+    else if (decides_)
+        widen_empty_wave(hosts);
     return progress;
+}
+
+void FleetWait::widen_empty_wave(const std::vector<HostStatus>& hosts) {
+    if (!empty_since_) empty_since_ = steady_seconds();
+    // A tracker that has lost its state lists only some hosts at first, and the share would rise too far.
+    const std::int64_t all_listed_at = *empty_since_ + 3 * kReportInterval.count();
+    if (std::ranges::none_of(hosts, [&](const HostStatus& host) { return host.seen_at >= all_listed_at; }))
+        return;
+    const std::int64_t share = widen_to_hosts({wave_}, hosts, control_.root().name).front().share;
+    if (share == wave_.share) return;
+    wave_.share = share;
+    empty_since_.reset();
+    calls_.warn(fmt::format("{}: its hosts have left: continuing with {}", title_, describe_wave(wave_)));
+    send_head(torrent_of(change_.assigned()));
 }
 
 void FleetWait::follow_later_head() {
@@ -308,8 +331,7 @@ void FleetWait::stop(const WaveProgress& bad) {
     }
     // Also after the deadline: a bad release must not stay because no tracker answers.
     try {
-        send(std::nullopt, torrent_of_earlier(change_.previous),
-             std::max(ends_at_, Clock::now() + kBackWithin));
+        send(std::nullopt, torrent_of(change_.previous), std::max(ends_at_, Clock::now() + kBackWithin));
     } catch (const Error& failure) {
         if (failure.code() == kRolloutDeadline || failure.code() == ExitCode::kInterrupted) throw;
         if (failure.code() != ExitCode::kRefused)

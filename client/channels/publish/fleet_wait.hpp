@@ -77,6 +77,8 @@ class FleetWait {
     void finish();
     /// Records that no job waits for a change in progress.
     void leave_to_hosts();
+    /// The share of the expected wave, which is raised if all its hosts leave.
+    [[nodiscard]] std::int64_t share() const { return wave_.share; }
     /// The result of the last wait.
     [[nodiscard]] const WaveProgress& result() const { return result_; }
     /// Adds the skipped hosts of that result to an event, and reports it.
@@ -92,6 +94,8 @@ class FleetWait {
     /// Returns nothing if no tracker answers. Stops if too many hosts have failed.
     std::optional<WaveProgress> poll();
     void follow_later_head();
+    /// Raises the share until it has a host again, once the tracker has heard from every host that runs.
+    void widen_empty_wave(const std::vector<HostStatus>& hosts);
     /// Shows the progress, and throws at the deadline and for a signal.
     void pause(const std::optional<WaveProgress>& progress);
     void show(const WaveProgress& progress);
@@ -102,7 +106,7 @@ class FleetWait {
     /// Returns the advice for the error.
     [[nodiscard]] std::string await_return(const WaveProgress& bad);
     [[noreturn]] void stop(const WaveProgress& bad);
-    [[nodiscard]] std::optional<channel::InfoHash> torrent_of_earlier(
+    [[nodiscard]] std::optional<channel::InfoHash> torrent_of(
         const std::optional<channel::ReleaseName>& release);
     void warn_once(std::string& last, const std::string& text) const;
 
@@ -122,6 +126,7 @@ class FleetWait {
     WaveProgress result_;
     channel::Wave wave_;
     bool has_wave_ = false;  ///< false: `wave_` only stands for all hosts, and is not signed
+    std::optional<std::int64_t> empty_since_;  ///< since then, every answer has shown no host in the wave
     std::string title_;
     std::string tracker_warning_;  ///< the last one
     std::string host_warning_;     ///< the same

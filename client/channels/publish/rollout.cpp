@@ -56,17 +56,6 @@ void require_hosts(const std::vector<HostStatus>& hosts, const channel::Wave& la
         throw Error(ExitCode::kUsage, name, "no host follows it", "run 'shoal follow' on the hosts");
 }
 
-std::string describe_wave(const channel::Wave& wave) {
-    if (wave.share == channel::kBuckets) return "everybody";
-    std::string words;
-    for (const std::string& label : wave.labels)
-        words += fmt::format("{}label {}", words.empty() ? "" : ", ", label);
-    if (wave.share > 0)
-        words += fmt::format("{}{:g} %", words.empty() ? "" : ", ",
-                             100.0 * static_cast<double>(wave.share) / channel::kBuckets);
-    return words;
-}
-
 }  // namespace
 
 void roll_out(const ChannelControl& control, const RolloutOptions& options, const WaitCalls& calls,
@@ -89,7 +78,7 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
         wait.expect(title, {});
         return wait.until_ready();
     }
-    const std::vector<channel::Wave> waves = widen_to_hosts(asked, state.hosts, name);
+    std::vector<channel::Wave> waves = widen_to_hosts(asked, state.hosts, name);
     for (std::size_t i = first_wave(waves, step.wave); i < waves.size(); ++i) {
         const std::string title = fmt::format("wave {} of {}", i + 1, waves.size());
         wait.expect(title, waves[i]);
@@ -101,6 +90,7 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
              {{"wave", i + 1}, {"of", waves.size()}}});
         wait.until_ready();
         if (step.decides && (i + 1 < waves.size() || options.soak.count() > 0)) wait.soak(options.soak);
+        if (i + 1 < waves.size()) waves[i + 1].share = std::max(waves[i + 1].share, wait.share());
     }
     wait.finish();
     wait.report(

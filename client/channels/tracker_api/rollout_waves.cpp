@@ -120,6 +120,17 @@ std::vector<channel::Wave> parse_waves(const std::string& text) {
     return waves;
 }
 
+std::string describe_wave(const channel::Wave& wave) {
+    if (wave.share == channel::kBuckets) return "everybody";
+    std::string words;
+    for (const std::string& label : wave.labels)
+        words += fmt::format("{}label {}", words.empty() ? "" : ", ", label);
+    if (wave.share > 0)
+        words += fmt::format("{}{:g} %", words.empty() ? "" : ", ",
+                             100.0 * static_cast<double>(wave.share) / channel::kBuckets);
+    return words;
+}
+
 std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,
                                           const std::vector<HostStatus>& hosts, std::string_view channel) {
     std::int64_t asked = 0;

@@ -120,6 +120,23 @@ class RealHosts(HostListCase):
         rollout.wait_for(r"waiting for label canary \(no host has it any more\)")
         self.assertEqual(other.view()["current"], 1)
 
+    def test_another_host_continues_a_wave_whose_only_host_has_left(self):
+        machines = [NamedMachine(self, name) for name in ("one", "two", "three")]
+        for machine in machines:
+            machine.follow()
+        self.release(1)
+        for machine in machines:
+            machine.wait("healthy", 1)
+        self.release(2, "--staged")
+        rollout = self.start_program("shoal", "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "0.01%,100%", "--soak", "1h",
+                                     cwd=self.folder)
+        rollout.wait_for("1 of 1 healthy")
+        first, = (machine for machine in machines if machine.view()["current"] == 2)
+        self.shoal("unfollow", "camera/latest", "--rpc", first.rpc)
+        machines.remove(first)
+        rollout.wait_for(r"(?s)its hosts have left: continuing with .*wave 1 of 2: 1 of 1 healthy", timeout=120)
+        self.assertCountEqual([machine.view()["current"] for machine in machines], [1, 2])
+
 
 class Reports(HostListCase):
     def setUp(self):

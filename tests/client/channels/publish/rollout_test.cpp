@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <ctime>
 #include <map>
 
@@ -101,6 +102,59 @@ class RolloutTest : public testing::Test, public ChannelControl {
     std::vector<std::string> events_;
     StopSignal stop_;
 };
+
+/// Three hosts, of which the one in the smallest share leaves during the rollout.
+class LeavingHostsTest : public RolloutTest {
+  protected:
+    LeavingHostsTest() {
+        std::ranges::sort(ids_, {}, [](const std::string& id) { return channel::bucket_of("cam", id); });
+        options_.waves = "0.01%,0.02%,100%";
+        options_.deadline = std::chrono::seconds(20);
+        report_age_ = -60;  // the reports that arrive a minute later
+    }
+
+    [[nodiscard]] std::int64_t share_with(std::size_t host) const {
+        return channel::bucket_of("cam", ids_.at(host)) + 1;
+    }
+    [[nodiscard]] std::vector<HostStatus> hosts() const override {
+        if (!shares_.empty() && first_stays_for_-- <= 0) left_ = 1;
+        std::vector<HostStatus> all;
+        for (std::size_t i = left_; i < ids_.size(); ++i) {
+            HostStatus& host = all.emplace_back(RolloutTest::hosts().back());
+            host.id = host.name = ids_[i];
+        }
+        return all;
+    }
+    void send_head(const channel::Change& change, const std::optional<channel::Wave>& wave,
+                   const std::optional<channel::InfoHash>& torrent) const override {
+        RolloutTest::send_head(change, wave, torrent);
+        shares_.push_back(wave ? wave->share : channel::kBuckets);
+    }
+
+    std::vector<std::string> ids_{"a", "b", "c"};
+    mutable std::vector<std::int64_t> shares_;  ///< of the heads
+    mutable int first_stays_for_ = 0;           ///< polls
+    mutable std::size_t left_ = 0;
+};
+
+TEST_F(LeavingHostsTest, TheNextHostReplacesTheOnlyOneOfAWaveAndNoLaterWaveSendsItBack) {
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(shares_, ElementsAre(share_with(0), share_with(1), share_with(1), channel::kBuckets));
+}
+
+TEST_F(LeavingHostsTest, AHostThatLeavesDuringTheSoakIsReplacedToo) {
+    first_stays_for_ = 1;
+    EXPECT_EQ(roll(), ExitCode::kDone);
+    EXPECT_THAT(events_,
+                ElementsAre("wave", "healthy", "healthy", "wave", "healthy", "wave", "healthy", "done"));
+}
+
+TEST_F(LeavingHostsTest, TheShareStaysWhileTheTrackerMayNotHaveHeardFromAllHosts) {
+    report_age_ = 0;
+    options_.deadline = std::chrono::milliseconds(300);
+    EXPECT_EQ(roll(), kRolloutDeadline);
+    EXPECT_THAT(shares_, ElementsAre(share_with(0)));
+}
 
 TEST_F(RolloutTest, SendsOneHeadForEachWave) {
     EXPECT_EQ(roll(), ExitCode::kDone);
