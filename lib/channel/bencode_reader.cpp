@@ -61,8 +61,11 @@ void BencodeReader::key(std::string_view name) {
         fail(fmt::format("the key '{}' is missing, or an unknown key precedes it", name));
 }
 
-void BencodeReader::refuse_newer_format() {
-    if (optional_key("format")) fail("the format is newer than this program supports");
+std::int64_t BencodeReader::refuse_newer_format(std::int64_t latest) {
+    if (!optional_key("format")) return 1;
+    const std::int64_t version = number();
+    if (version < 2 || version > latest) fail("the format is newer than this program supports");
+    return version;
 }
 
 std::string_view BencodeReader::string_of(std::string_view name, std::size_t most) {

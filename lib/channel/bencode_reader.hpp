@@ -31,8 +31,9 @@ class BencodeReader {
     /// True, and past it, where this is the next key.
     bool optional_key(std::string_view name);
     void key(std::string_view name);
-    /// Where the key `format` would stand in a dictionary whose version 1 has no such key.
-    void refuse_newer_format();
+    /// Where the key `format` would stand in a dictionary whose version 1 has no such key. Returns the
+    /// version.
+    std::int64_t refuse_newer_format(std::int64_t latest = 1);
     std::string_view string_of(std::string_view name, std::size_t most);
     std::int64_t number_of(std::string_view name);
     template <std::size_t kSize>

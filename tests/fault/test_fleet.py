@@ -63,6 +63,16 @@ class LostTracker(FleetCase):
                           "stop tracker TERM; canary v4 50%,100% operator nowait; wait; heal; rollback operator",
                           "publish v5 ci", "publish v6 ci", "expect v6")
 
+    def test_a_release_that_reached_no_tracker_does_not_undo_a_later_rollback(self):
+        self.play_in_turn("canary v2 50%,100% operator", "renew operator", "stop origin TERM", "stop tracker TERM; stage v3; wait", "rollback ci",
+                          "expect v1", "stage v4", "expect v1")
+
+    def test_a_renewal_is_refused_only_until_another_head_follows_that_release(self):
+        self.play_in_turn("canary v2 50%,100% operator", "stop tracker TERM; stage v3; wait", "renew operator", "expire", "renew ci", "expire")
+
+    def test_another_machine_may_use_the_number_of_that_release(self):
+        self.play_in_turn("publish v2", "stop tracker TERM; publish v3 operator nowait; wait", "publish v4 ci", "expect v4", "publish v3", "expect v3")
+
     def test_a_waiting_job_sends_its_release_when_the_tracker_is_back(self):
         self.play_in_turn("publish v2", "stop tracker TERM; publish v3; pause 3", "expect v3")
 

@@ -101,6 +101,8 @@ std::optional<ReleaseName> assigned_while_staged(const ChannelState& state) {
 ChangeStep begin_change(const ChannelState& state, const ChangeRequest& request, const ReleaseName& desired) {
     ChangeStep step{{request.action, first_state(request), desired, stable_release(state),
                      state.current ? current_head(state).release : 0}};
+    // The trackers then count its number as used.
+    step.change.replaces = std::max(step.change.replaces, state.outdated_release);
     if (request.staged)
         step.wave = channel::Wave{0, {}, assigned_while_staged(state)};
     else if (request.action == Change::Action::kRollout)

@@ -1,5 +1,7 @@
 #include "client/channels/publish/channel_state.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 
@@ -19,6 +21,22 @@ bool still_awaits_reports(const ChannelControl& control) {
         if (failure.code() != ExitCode::kNoPeer) throw;
         return false;  // read_state() decides whether it can do without a tracker
     }
+}
+
+/// A release that reached no tracker is outdated once they have a head that it did not follow. Its sequence
+/// can still be the higher one, because it has skipped numbers or was signed several times.
+void replace_outdated_release(const ChannelControl& control, ChannelState& state, const Warn& warn) {
+    if (!state.current || !state.current->said.unsent_after ||
+        state.history.sequence <= state.current->last_sent())
+        return;
+    const channel::Head unsent = state.current->said.head.head;
+    auto newest = control.current_at_trackers();
+    if (newest && newest->said.head.head.newest() == unsent.newest()) return;  // followers have brought it
+    warn(fmt::format("ignoring release {}: it did not reach the trackers, and they have a newer head",
+                     unsent.release));
+    state.history.used.add(unsent.release, unsent.sequence);  // the DHT or a peer may still have it
+    state.outdated_release = unsent.release;
+    state.current = std::move(newest);
 }
 
 }  // namespace
@@ -86,7 +104,10 @@ ChannelState read_state(const ChannelControl& control, const StopSignal& stop, c
         const bool outdated = state.current && state.current->at_trackers &&
                               state.history.sequence > state.current->said.head.head.sequence;
         if (!state.history.awaits_reports && outdated) state.current = control.current();
-        if (!state.history.awaits_reports || Clock::now() >= until) return state;
+        if (!state.history.awaits_reports || Clock::now() >= until) {
+            replace_outdated_release(control, state, warn);
+            return state;
+        }
         if (first) warn("a tracker has just started: waiting for the followers to confirm its state");
         // The head comes with its whole manifest, so only the status is polled.
         do {

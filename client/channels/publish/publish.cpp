@@ -117,7 +117,8 @@ void refresh_head(const Publisher& publisher, CurrentHead& current, const Change
     if (current.at_trackers)
         publisher.point(again, change);
     else
-        current.at_trackers = publisher.publish({again, *said.release, manifest}, others, change);
+        current.at_trackers =
+            publisher.publish({again, *said.release, manifest}, others, change, current.last_sent());
     said.head = again;
 }
 
@@ -158,7 +159,8 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     const std::int64_t sequence = state.sequence_for_next_release();
     announced.said = {publisher.sign(sequence, made.name(), step.wave, torrent), made};
     content.require_unchanged();
-    announced.at_trackers = publisher.publish({announced.said->head, made, manifest}, others, step.change);
+    announced.at_trackers = publisher.publish({announced.said->head, made, manifest}, others, step.change,
+                                              current ? current->last_sent() : state.history.sequence);
     return result_of(Outcome::kNew, made.release, sequence, to_fetch, removed);
 }
 

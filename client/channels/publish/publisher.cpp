@@ -41,6 +41,12 @@ bool reuses_number(const SaidHead& said, const std::vector<channel::ReleaseName>
                                [&](const channel::ReleaseName& one) { return one.number >= ours.number; });
 }
 
+std::optional<CurrentHead> head_at(const ChannelTrackers& trackers) {
+    auto newest = trackers.current();
+    if (!newest) return std::nullopt;
+    return CurrentHead{{newest->head, std::move(newest->release)}, true, std::move(newest->manifest)};
+}
+
 }  // namespace
 
 Publisher::Publisher(const PublisherOptions& options, Signs what, Warn warn)
@@ -89,10 +95,10 @@ std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& tracke
     if (is_there(files().said()))
         said = read_said(read_file(files().said(), kMostSaid), root(), files().said().string());
     try {
-        auto newest = trackers.current();
-        if (newest && (!said || said->head.head.sequence <= newest->head.head.sequence ||
+        auto newest = head_at(trackers);
+        if (newest && (!said || said->head.head.sequence <= newest->said.head.head.sequence ||
                        reuses_number(*said, trackers.history().releases)))
-            return CurrentHead{{newest->head, std::move(newest->release)}, true, std::move(newest->manifest)};
+            return newest;
         // Others have published since, and the last of them by a key that was revoked.
         if (!newest && said && said->head.head.sequence < trackers.history().sequence) return std::nullopt;
     } catch (const Error& failure) {
@@ -102,6 +108,10 @@ std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& tracke
     }
     if (!said) return std::nullopt;
     return CurrentHead{std::move(*said), false, {}};
+}
+
+std::optional<CurrentHead> Publisher::current_at_trackers() const {
+    return head_at(trackers_.without_warnings());
 }
 
 std::int64_t Publisher::current_sequence() const {
@@ -115,7 +125,7 @@ std::vector<HostStatus> Publisher::hosts() const {
 }
 
 bool Publisher::publish(const channel::Publication& publication, bool others,
-                        const std::optional<channel::Change>& change) const {
+                        const std::optional<channel::Change>& change, std::int64_t last_sent) const {
     std::optional<Error> away;
     try {
         trackers_.publish(publication, signed_change(change, publication.head.head.sequence));
@@ -123,7 +133,8 @@ bool Publisher::publish(const channel::Publication& publication, bool others,
         if (failure.code() != ExitCode::kNoPeer) throw;
         away = failure;
     }
-    const bool daemon = tell_others({publication.head, publication.release});
+    const bool daemon =
+        tell_others({publication.head, publication.release, away ? std::optional(last_sent) : std::nullopt});
     if (!away) return true;
     if (!daemon && !others) throw Error(*away);
     warn_(

@@ -44,6 +44,10 @@ struct CurrentHead {
         const channel::Head& head = said.head.head;
         return head.staged() ? head.wave->others : head.newest();
     }
+    /// The sequence of the last head that is known to have reached a tracker.
+    [[nodiscard]] std::int64_t last_sent() const {
+        return said.unsent_after.value_or(said.head.head.sequence);
+    }
 };
 
 /// What a rollout needs of a channel. Each function throws Error (kNoPeer) if no tracker can be reached.
@@ -54,6 +58,8 @@ class ChannelControl {
     /// The head with the highest sequence that the trackers have, or that was sent from here, which also does
     /// without a tracker; none: the channel is empty.
     [[nodiscard]] virtual std::optional<CurrentHead> current() const = 0;
+    /// The same without what was signed here.
+    [[nodiscard]] virtual std::optional<CurrentHead> current_at_trackers() const = 0;
     [[nodiscard]] virtual ChannelTrackers::History history() const = 0;
     /// The sequence of the trackers' current head.
     [[nodiscard]] virtual std::int64_t current_sequence() const = 0;
@@ -92,6 +98,7 @@ class Publisher final : public ChannelControl {
     [[nodiscard]] std::optional<CurrentHead> current_without_warnings() const {
         return read_current(trackers_.without_warnings(), [](const std::string&) {});
     }
+    [[nodiscard]] std::optional<CurrentHead> current_at_trackers() const override;
     [[nodiscard]] ChannelTrackers::History history() const override { return trackers_.history(); }
     [[nodiscard]] std::int64_t current_sequence() const override;
     [[nodiscard]] std::vector<HostStatus> hosts() const override;
@@ -108,9 +115,10 @@ class Publisher final : public ChannelControl {
     }
 
     /// @param others  followers hear of it also where no tracker can be told, and there is no daemon
+    /// @param last_sent  see CurrentHead::last_sent()
     /// @return whether a tracker has it
     bool publish(const channel::Publication& publication, bool others,
-                 const std::optional<channel::Change>& change = {}) const;
+                 const std::optional<channel::Change>& change, std::int64_t last_sent) const;
     /// The head alone, of a release that the trackers keep.
     void point(const channel::SignedHead& head, const std::optional<channel::Change>& change = {}) const;
     /// For the DHT and for peers: mutable items of BEP 44.

@@ -55,7 +55,10 @@ void roll_back(const Publisher& publisher, const RollbackOptions& options, const
                                                 options.wait, options.retry, std::time(nullptr)});
     const channel::Head head = send_rollback(publisher, state, step, calls.warn);
     const bool is_rollback = step.change.action == Change::Action::kRollback;
-    on_sent({head, is_rollback ? step.change.replaces : step.change.desired.number, step.repeats});
+    std::int64_t from = is_rollback ? step.change.replaces : step.change.desired.number;
+    if (state.outdated_release != 0 && state.current && !step.repeats)
+        from = state.current->said.head.head.release;
+    on_sent({head, from, step.repeats});
     wait.start(head.sequence, step);
     if (options.wait) {
         wait.until_ready();

@@ -284,8 +284,8 @@ void ChannelTrackers::point(const channel::SignedHead& head, std::string_view ch
     });
     if (without.empty()) return;
     if (keeper == nullptr)
-        throw Error(ExitCode::kRefused, fmt::format("release {}", head.head.release),
-                    "no tracker keeps it any more", "publish its content again");
+        throw Error(ExitCode::kRefused, fmt::format("release {}", head.head.release), "no tracker keeps it",
+                    "publish its content again");
     channel::Package package = channel::read_package(keeper->package(root_.name, digest), root_,
                                                      kMaxManifestOfRelease, keeper->url());
     const std::string whole =

@@ -5,16 +5,24 @@
 #include "common/text/bencode_writer.hpp"
 
 namespace shoal::client {
+namespace {
+
+/// Other records keep version 1, which older programs can read.
+constexpr std::int64_t kUnsentFormat = 2;
+
+}  // namespace
 
 std::string write_said(const SaidHead& said) {
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
+    if (said.unsent_after) out.entry("format", kUnsentFormat);
     out.entry("head", channel::write_head(said.head));
     if (said.release) {
         out.entry("release", said.release->bytes);
         out.entry("signature", channel::write_signature(said.release->signature));
     }
+    if (said.unsent_after) out.entry("unsent_after", *said.unsent_after);
     out.end();
     return bytes;
 }
@@ -26,12 +34,13 @@ std::optional<SaidHead> read_said(std::string_view bytes, const channel::Root& r
     std::string_view release;
     std::string_view signature;
     in.begin_dict();
-    in.refuse_newer_format();
+    const std::int64_t format = in.refuse_newer_format(kUnsentFormat);
     said.head = channel::read_head(in.string_of("head", channel::kMaxHeadBytes), source);
     if (in.optional_key("release")) {
         release = in.string(channel::kMaxReleaseBytes);
         signature = in.string_of("signature", channel::kMostSignatureBytes);
     }
+    if (format == kUnsentFormat) said.unsent_after = in.number_of("unsent_after");
     in.end();
     in.finish();
     if (!channel::head_problem(said.head, root).empty()) return std::nullopt;

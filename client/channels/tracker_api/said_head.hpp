@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,8 @@ namespace shoal::client {
 struct SaidHead {
     channel::SignedHead head;
     std::optional<channel::SignedRelease> release;  ///< none: the head names one that was there before
+    /// Only for a release that reached no tracker: the sequence of the last head that was known to have.
+    std::optional<std::int64_t> unsent_after{};
 };
 
 std::string write_said(const SaidHead& said);

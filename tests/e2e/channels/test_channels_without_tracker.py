@@ -2,12 +2,13 @@
 
 import hashlib
 import json
+import shutil
 import signal
 import socket
 import unittest
 import urllib.parse
 
-from channel_support import QUICK, REFUSED, FollowingCase, Machine
+from channel_support import QUICK, REFUSED, ChannelCase, FollowingCase, Machine
 from client_support import FileServer, random_file
 from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import wait_until
@@ -113,6 +114,59 @@ class WithoutTracker(FollowingCase):
         other.wait("healthy", 2)
         self.assertEqual(other.current(), {"today": content})
         self.assertNotEqual(other.view()["trackerTrouble"], "")
+
+
+class UnsentRelease(ChannelCase):
+    """Releases 1 to 3 and three renewals reach the tracker. Release 6, which skips numbers and has sequence 9, does not."""
+
+    def setUp(self):
+        super().setUp()
+        self.channel()
+        for seed in range(3):
+            random_file(self.content, 300_000, seed=seed)
+            self.publish()
+        for _ in range(3):
+            self.renew()
+        self.tracker.stop()
+        random_file(self.content, 300_000, seed=3)
+        self.assertIn("is shoal-tracker running there?", self.publish(code=4))
+        self.tracker.start()
+
+    def renew(self, code=0):
+        return self.run_program("shoal", "channel", "renew", "camera/latest", "--key", "camera.key", code=code, cwd=self.folder)
+
+    def roll_back(self):
+        return self.shoal("rollback", "camera/latest", "--key", "camera.key")
+
+    def roll_back_on_another_machine(self):
+        (other := self.folder / "other-machine").mkdir()
+        shutil.copy(self.folder / "camera-latest.channel", other)
+        self.run_program("shoal", "rollback", "camera/latest", "--key", self.folder / "camera.key", cwd=other)
+        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (2, 7))
+
+    def test_it_waits_for_the_next_publish_while_the_channel_is_unchanged(self):
+        self.assertIn("release 6: no tracker keeps it: publish its content again", self.renew(code=REFUSED).stderr)
+        self.assertIn("already published: camera/latest release 6", self.publish())
+        self.assertIn("renewed: camera/latest release 6", self.renew().stdout)
+
+    def test_a_rollback_withdraws_it_while_the_channel_is_unchanged(self):
+        self.assertIn("to release 3 from 6", self.roll_back())
+
+    def test_a_renewal_keeps_a_later_rollback_and_passes_its_sequence(self):
+        self.roll_back_on_another_machine()
+        self.assertIn("ignoring release 6: it did not reach the trackers", self.renew().stderr)
+        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (2, 10))
+        self.assertEqual(self.renew().stderr, "")
+
+    def test_a_rollback_does_not_lead_to_a_release_that_was_withdrawn_later(self):
+        self.roll_back_on_another_machine()
+        self.assertIn("to release 1 from 2", self.roll_back())
+        self.assertRegex(self.publish(), "^published: camera/latest release 7")
+
+    def test_its_content_follows_a_later_rollback_as_a_new_release(self):
+        self.roll_back_on_another_machine()
+        self.assertRegex(self.publish(), "^published: camera/latest release 7")
+        self.assertIn("to release 2 from 7", self.roll_back())
 
 
 class AsAFile(FollowingCase):

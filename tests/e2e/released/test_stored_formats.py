@@ -340,7 +340,7 @@ class Channel(FixtureCase):
         publish = ("publish", CHANNEL, "on-switch", "--key", "camera.key", "--seed-for", "0", *LOCAL)
         cases = (("camera-latest.channel", b"6:formati1e", newer, ("channel", "show", CHANNEL)),
                  ("camera-latest.channel.seen", b"4:keys", newer + b"4:keys", ("channel", "latest", CHANNEL)),
-                 ("camera-latest.channel.said", b"d4:head", b"d" + newer + b"4:head", publish),
+                 ("camera-latest.channel.said", b"d4:head", b"d6:formati3e4:head", publish),
                  ("2.bundle", b"11:publication", newer + b"11:publication", ("channel", "import", "2.bundle")))
         for path, old, new, words in cases:
             with self.subTest(path), unpacked(f"channel-{SECOND_RELEASE}") as box:

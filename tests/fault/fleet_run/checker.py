@@ -16,7 +16,7 @@ WITHDRAWN = "no host runs a withdrawn release"
 CLOSED = "no outsider gets a closed fleet's content"
 RECOVERY = "the fleet recovers, and nothing is left over"
 
-USAGE, STOPPED, DEADLINE, REFUSED, INTERRUPTED = 2, 7, 8, 9, 130
+USAGE, NO_PEER, STOPPED, DEADLINE, REFUSED, INTERRUPTED = 2, 4, 7, 8, 9, 130
 MAX_DESCRIPTOR_GROWTH, MAX_MEMORY_GROWTH = 64, 128 << 20
 
 

@@ -6,7 +6,7 @@ import re
 from shoal_testing.processes import run
 
 from .channel import NAME
-from .checker import DEADLINE, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, require
+from .checker import DEADLINE, NO_PEER, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, require
 from .content import rejects
 from .script import action, skip_unless
 
@@ -18,6 +18,11 @@ _ROLLED_BACK = r"rolled back: \S+ to release (\d+)"
 def _last_number(pattern, text):
     found = re.findall(pattern, text)
     return int(found[-1]) if found else None
+
+
+def _reached_no_tracker(job):
+    """For a `publish`. One that has seen the hosts' reports has sent its release."""
+    return (job.code == NO_PEER or "publish it again when" in job.output) and not re.search(r"\d+ healthy|is on \d+ host", job.output)
 
 
 class Releases:
@@ -41,14 +46,19 @@ class Releases:
     def _run(self, job, place, *words):
         """Returns, for each host that counts, the contents that it ran at some moment of the command."""
         ran = {host: {host.current()} for host in self._channel.counted}
-        first = len(self._channel.switches)
+        first, unsent = len(self._channel.switches), set(self._channel.unsent)
         yield from job.run(place[0], *words, *self._channel.credentials(), cwd=place[1])
+        if words[0] == "publish" and _reached_no_tracker(job):
+            if place[0] is self._testbed.origin:
+                self._channel.unsent.add(job)
+        elif job.code == 0 and re.search("^(published|rolled back|renewed): ", job.output, re.MULTILINE):
+            self._channel.unsent -= unsent
         self._channel.observe()
         return {host: {*names, host.current(), *(name for one, name in self._channel.switches[first:] if one is host)}
                 for host, names in ran.items() if host in self._channel.counted}
 
     def _publish_content(self, job, place, name, *options):
-        machine, highest = place[0], max(self._history.releases, default=0)
+        machine, highest = place[0], max(self._history.releases.keys() - self._history.unsent_numbers, default=0)
         ran = yield from self._run(job, place, "publish", NAME, self._testbed.source(machine, name), "--no-dht", *machine.network_options(), *options)
         number = _last_number(r"published: \S+ release (\d+)", job.output)
         require(number or job.code != 0, TRUTH, f"{job} succeeded without a release")
@@ -58,7 +68,7 @@ class Releases:
                     f"{job} succeeded with the number of {self._history.releases[number]}")
             return None, ran
         if number and "no tracker" not in job.output:
-            self._history.number(number, name, 0 if job.concurrent or "already" in job.output else highest)
+            self._history.number(number, name, 0 if job.concurrent or "already" in job.output else highest, sent=not _reached_no_tracker(job))
             self._channel.has_valid_head = True
             if machine is self._testbed.origin and job.code == 0 and not machine.suffered:
                 self._channel.served.add(name)
@@ -120,6 +130,8 @@ class Releases:
         history.request_rollback()
         ran = yield from self._run(job, place, "rollback", NAME, *_MODES[mode])
         target = history.releases.get(_last_number(_ROLLED_BACK, job.output))
+        if target and place[0] is self._testbed.origin:  # it tells the tracker the number of an unsent release that it replaces
+            history.unsent_numbers -= {int(number) for number in re.findall(r"(?:from|ignoring release) (\d+)", job.output)}
         if not job.concurrent and (target or job.code == USAGE):
             require(not first or first != left or target == first, WITHDRAWN, f"{job} leads to {target}, but its first attempt led to {first}")
             history.rolled_back(target)
@@ -145,7 +157,7 @@ class Releases:
 
     def _renew(self, who, job):
         yield from self._run(job, (yield from self._begin(who)), "channel", "renew", NAME)
-        if self._channel.has_valid_head:
+        if self._channel.has_valid_head and not self._channel.awaits_repeated_publish(job.output):
             job.require_reason(*self._testbed.machines.values())
         self._channel.has_valid_head |= job.code == 0
 
@@ -159,7 +171,7 @@ class Releases:
         target = history.releases.get(_last_number(r"all hosts return to release (\d+)", job.output))
         if job.code != 0 and self._has_failing_host(name):
             history.may_have_left(name, target)
-        if job.concurrent:
+        if job.concurrent or job in self._channel.unsent:  # hosts may get an unsent release from peers, but need not
             return
         if job.code == 0:
             history.expected = name
