@@ -133,6 +133,7 @@ class Administration:
             if not present & set(row["labels"]):
                 channel.administer("channel", "forget", NAME, row["name"], "--token-file", self._testbed.token_file)
         channel.history.forget()
+        channel.recorded_rollbacks.clear()
         channel.counted.clear()
         wait_until(lambda: any(row["sequence"] or not channel.history.releases for row in channel.ask_tracker("hosts")["hosts"]),
                    "the tracker lists a host")

@@ -28,6 +28,7 @@ class Channel:
         self.refused = set()  # pairs of machine and content, where a fault has made a hook fail
         self.has_valid_head = False
         self.tracker_is_intact = True
+        self.recorded_rollbacks = set()  # the jobs that began since the tracker last lost its database
         self.unsent = set()  # the operator's jobs whose release reached no tracker, until a later job has sent a head
 
     def administer(self, *words, check=True):

@@ -126,7 +126,10 @@ class Releases:
     def _rollback(self, who, mode, job):
         place = yield from self._begin(who)
         history, left = self._history, self._history.expected
-        first = job.repeats and job.repeats.code != 0 and history.releases.get(_last_number(_ROLLED_BACK, job.repeats.output))
+        self._channel.recorded_rollbacks.add(job)
+        # Only the tracker's database says that the first attempt has not finished.
+        continues = job.repeats in self._channel.recorded_rollbacks and job.repeats.code != 0
+        first = continues and history.releases.get(_last_number(_ROLLED_BACK, job.repeats.output))
         history.request_rollback()
         ran = yield from self._run(job, place, "rollback", NAME, *_MODES[mode])
         target = history.releases.get(_last_number(_ROLLED_BACK, job.output))
