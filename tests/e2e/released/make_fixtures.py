@@ -18,7 +18,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts, unfinished_hashes
 from content_fixtures import tree_manifest, verified_attribute
-from publisher_fixtures import interrupted_rollback, served_snapshot, watched_mounts
+from publisher_fixtures import interrupted_rollback, served_snapshot, unsent_release, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
@@ -246,7 +246,7 @@ KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redi
          "remote": (interrupted_download, "shoal", None), "pushhashes": (push_hashes, "shoal", None), "mirror": (mirror_cache, "shoal", None),
          "tree": (tree_manifest, "shoal", None), "verified": (verified_attribute, "shoal", None),
          "pushmounts": (push_mounts, "shoal", None), "journal": (interrupted_update, "shoal", None), "answers": (mirror_answers, "shoal", None),
-         "unfinished": (unfinished_hashes, "shoal", None)}
+         "unfinished": (unfinished_hashes, "shoal", None), "unsent": (unsent_release, "shoal", MADE_AT)}
 
 
 def make(builds, name):

@@ -1,4 +1,4 @@
-"""Fixtures of what `shoal publish --watch` and `shoal rollback` keep on the publisher's machine. make_fixtures.py calls these functions."""
+"""Fixtures of what `shoal publish` and `shoal rollback` keep on the publisher's machine. make_fixtures.py calls these functions."""
 
 import itertools
 import pathlib
@@ -72,3 +72,15 @@ def interrupted_rollback(box: Sandbox, _: str) -> list[str]:
             unfinished.unlink()
     assert ROLLBACK_NOTE.exists() and tracker.stop() == 0, tracker.output()
     return ["fleet", "tracker.db*"]
+
+
+def unsent_release(box: Sandbox, _: str) -> list[str]:
+    """Releases 1 and 2 and two renewals reach the tracker, and release 4 with sequence 6 does not."""
+    tracker = box.new_fleet()
+    for number in (1, 2):
+        box.publish_in_fleet(write("origin/today", content(f"release {number}", PIECE)))
+    for _ in range(2):
+        box.run("shoal", "channel", "renew", CHANNEL)
+    assert tracker.stop() == 0, tracker.output()
+    box.run("shoal", "publish", CHANNEL, write("origin/today", content("unsent", PIECE)), "--seed-for", "0", "--listen", "127.0.0.1:0", *LOCAL, code=4)
+    return ["fleet", "tracker.db*", "origin"]

@@ -1,4 +1,4 @@
-"""What `shoal publish --watch` and `shoal rollback` of earlier releases left on the publisher's machine. See released/README.md."""
+"""What `shoal publish` and `shoal rollback` of earlier releases left on the publisher's machine. See released/README.md."""
 
 import os
 import re
@@ -77,6 +77,27 @@ class Snapshots(FixtureCase):
             box.publish_in_fleet(write("clips", {**CLIPS, "new": b"new"}))
             self.assertEqual((latest(box), read(served / "clips")), (2, CLIPS))
         self.for_each("snapshot", check, FOURTH_RELEASE)
+
+
+class UnsentRelease(FixtureCase):
+    def test_the_next_publish_sends_it(self):
+        def check(box):
+            start_tracker(box)
+            box.publish_in_fleet(ROOT / "origin/today")
+            self.assertEqual(latest(box), 4)
+        self.for_each("unsent", check, "460248e")
+
+    def test_a_later_rollback_by_another_machine_replaces_it(self):
+        def check(box):
+            start_tracker(box)
+            said = ROOT / "fleet/operator/camera-latest.channel.said"
+            record = said.read_bytes()
+            said.unlink()
+            box.run("shoal", "rollback", CHANNEL)
+            said.write_bytes(record)
+            self.assertIn("ignoring release 4", box.run("shoal", "channel", "renew", CHANNEL).stderr)
+            self.assertEqual(latest(box), 1)
+        self.for_each("unsent", check, "460248e")
 
 
 class InterruptedRollback(FixtureCase):

@@ -30,7 +30,7 @@ WANTED = {name: data for name, data in TREE.items() if name != "b/unwanted"}
 
 @contextlib.contextmanager
 def unpacked(fixture):
-    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "rollback")
+    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "rollback", "unsent")
     with Sandbox(now=MADE_AT + MAKING_SECONDS if expires else None) as box:
         run([tool("tar"), "--extract", "--file", RELEASED / f"{fixture}.tar.gz"], cwd=ROOT, check=True)
         yield box
