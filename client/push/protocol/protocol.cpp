@@ -47,12 +47,22 @@ decltype(auto) as_element(Value& value) {
         return (value);
 }
 
+/// The library's conversion wraps an integer that does not fit, and is undefined for such a fraction.
+template <typename Integer>
+Integer read_integer(const json& from) {
+    const bool fits = from.is_number_unsigned()
+                          ? std::in_range<Integer>(from.get<std::uint64_t>())
+                          : from.is_number_integer() && std::in_range<Integer>(from.get<std::int64_t>());
+    if (!fits) throw damaged_message("a value is out of range");
+    return from.get<Integer>();
+}
+
 template <typename Enum>
 Enum read_enum(const json& from) {
     constexpr std::tuple kLast{Network::kInternet,           Encryption::kOff,       ExtraFiles::kKeep,
                                Progress::Step::kDownloading, Outcome::kNotInstalled, ExitCode::kInterrupted};
     constexpr std::int64_t kFirst = std::is_same_v<Enum, ExitCode> ? 1 : 0;  // a failure is no success
-    const auto number = from.get<std::int64_t>();
+    const auto number = read_integer<std::int64_t>(from);
     if (number < kFirst || number > static_cast<std::int64_t>(std::get<Enum>(kLast)))
         throw damaged_message("a value is out of range");
     const auto value = static_cast<Enum>(number);
@@ -90,6 +100,8 @@ template <typename Value>
 void read_value(const json& from, Value& value) {
     if constexpr (std::is_enum_v<Value>) {
         value = read_enum<Value>(from);
+    } else if constexpr (std::is_integral_v<Value> && !std::is_same_v<Value, bool>) {
+        value = read_integer<Value>(from);
     } else if constexpr (kIsPlain<Value>) {
         from.get_to(value);
     } else if constexpr (std::is_same_v<Value, Binary>) {

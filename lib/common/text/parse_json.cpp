@@ -45,6 +45,7 @@ nlohmann::json parse_json(std::string_view text) {
         pending.pop_back();
         constexpr double kMost = std::numeric_limits<std::int32_t>::max();
         if (value.is_number_float() && std::abs(value.get<double>()) > kMost) value = nullptr;
+        if (value.is_number_float() && value.get<double>() <= -1) value = value.get<std::int64_t>();
         if (!value.is_structured()) continue;
         for (json& inner : value) pending.push_back(&inner);
     }

@@ -18,11 +18,12 @@ struct JsonSize {
 JsonSize measure_json(std::string_view text);
 
 /// JSON of somebody else. A number with a fraction or an exponent that no 32-bit integer is near to is null
-/// here: nothing that we read speaks of one, and turning it into an integer could do anything. Throws
+/// here: nothing that we read speaks of one, and turning it into an integer could do anything. One of -1 or
+/// less is truncated to an integer, because its conversion to an unsigned type would be undefined too. Throws
 /// nlohmann::json::exception, also for nesting beyond kMaxJsonDepth.
 nlohmann::json parse_json(std::string_view text);
 
-/// Without those two rules. The result is_discarded() if the text is not JSON. Use this instead of
+/// Without those rules. The result is_discarded() if the text is not JSON. Use this instead of
 /// json::parse(), which takes seconds to compile in each library that calls it.
 nlohmann::json try_parse_json(std::string_view text);
 

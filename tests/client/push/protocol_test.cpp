@@ -33,6 +33,16 @@ TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
         EXPECT_THROW(decode_reply(line), Error) << line;
 }
 
+TEST(PushProtocol, RefusesANumberThatItsFieldCannotHold) {
+    const auto with_port = [](const std::string& port) {
+        return decode_reply(R"(@shoal {"type":"relay_ready","interfaces":[],"ssh_connection":"","port":)" +
+                            port + "}");
+    };
+    EXPECT_EQ(std::get<RelayReady>(with_port("65535").value()).port, 65535);
+    for (const char* port : {"65536", "-1", "-92.2", "7e4", "80.5", "18446744073709551615", "true"})
+        EXPECT_THROW(with_port(port), Error) << port;
+}
+
 TEST(PushProtocol, ContentIsOrdinaryJson) {
     const std::string line =
         R"(@shoal {"attributes":"YQ==","draft":true,"known_hashes":"","manifest":"Pz8/","type":"content"})";

@@ -16,6 +16,15 @@ TEST(ParseJson, TakesNoNumberThatNoIntegerIsNearTo) {
     EXPECT_DOUBLE_EQ(read["hosts"][2].get<double>(), 2.5);
 }
 
+TEST(ParseJson, LeavesNoFractionWhoseConversionToAnUnsignedTypeIsUndefined) {
+    const auto read = parse_json("[-92.2, -1.0, -0.5]");
+    EXPECT_TRUE(read[0].is_number_integer());
+    EXPECT_EQ(read[0].get<int>(), -92);
+    EXPECT_TRUE(read[1].is_number_integer());
+    EXPECT_DOUBLE_EQ(read[1].get<double>(), -1);  // Transmission's ratio when it has none
+    EXPECT_DOUBLE_EQ(read[2].get<double>(), -0.5);
+}
+
 TEST(ParseJson, KeepsWholeNumbersOfAnySize) {
     EXPECT_EQ(parse_json("[9007199254740993]")[0].get<std::int64_t>(), 9'007'199'254'740'993);
 }
