@@ -18,7 +18,8 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
 from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts, unfinished_hashes
 from content_fixtures import tree_manifest, verified_attribute
-from publisher_fixtures import interrupted_rollback, served_snapshot, unsent_release, watched_mounts
+from host_fixtures import joined_host, unfollowed_channel
+from publisher_fixtures import interrupted_rollback, release_sample, served_snapshot, unsent_release, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
@@ -246,7 +247,9 @@ KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redi
          "remote": (interrupted_download, "shoal", None), "pushhashes": (push_hashes, "shoal", None), "mirror": (mirror_cache, "shoal", None),
          "tree": (tree_manifest, "shoal", None), "verified": (verified_attribute, "shoal", None),
          "pushmounts": (push_mounts, "shoal", None), "journal": (interrupted_update, "shoal", None), "answers": (mirror_answers, "shoal", None),
-         "unfinished": (unfinished_hashes, "shoal", None), "unsent": (unsent_release, "shoal", MADE_AT)}
+         "unfinished": (unfinished_hashes, "shoal", None), "unsent": (unsent_release, "shoal", MADE_AT),
+         "joined": (joined_host, "shoal", None), "unfollowed": (unfollowed_channel, "shoal", None),
+         "sample": (release_sample, "shoal", MADE_AT)}
 
 
 def make(builds, name):

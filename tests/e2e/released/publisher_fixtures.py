@@ -2,6 +2,7 @@
 
 import itertools
 import pathlib
+import random
 import signal
 
 from released_support import CHANNEL, LOCAL, PIECE, ROOT, Sandbox, content, write
@@ -84,3 +85,16 @@ def unsent_release(box: Sandbox, _: str) -> list[str]:
     assert tracker.stop() == 0, tracker.output()
     box.run("shoal", "publish", CHANNEL, write("origin/today", content("unsent", PIECE)), "--seed-for", "0", "--listen", "127.0.0.1:0", *LOCAL, code=4)
     return ["fleet", "tracker.db*", "origin"]
+
+
+def publish_weights(box: Sandbox, seed: int) -> bytes:
+    """They are large enough for a sample. Returns the release's manifest."""
+    manifest: bytes = box.publish_in_fleet(write("origin/weights", random.Random(seed).randbytes(33 << 20)))
+    return manifest
+
+
+def release_sample(box: Sandbox, _: str) -> list[str]:
+    tracker = box.new_fleet()
+    publish_weights(box, 1)
+    assert tracker.stop() == 0, tracker.output()
+    return ["fleet", "tracker.db*"]

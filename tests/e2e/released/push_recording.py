@@ -6,6 +6,7 @@ import pathlib
 # The commits of 0.2.0, 0.3.0 and 0.4.0, whose agents have these revisions.
 REVISION_1, REVISION_2, REVISION_3 = "df1f779", "ee33dae", "9eb86eb"
 WITH_ZONES = "b4ed26c"  # 0.5.0, which added fields to revision 3
+WITH_YIELD = "b8fa7f6"  # 0.6.0
 MARKER = "@shoal "
 
 

@@ -5,10 +5,10 @@
 # A DIRECTORY holds a release's `shoal`, and from 0.4.0 on its `shoal-tracker`. A VERSION is built from the git history in build/released, and
 # kept for later runs. Only the named releases are tested, or all if none is named.
 set -euo pipefail
-declare -A commits=([0.2.0]=df1f779 [0.3.0]=ee33dae [0.4.0]=9eb86eb [0.5.0]=b4ed26c)
+declare -A commits=([0.2.0]=df1f779 [0.3.0]=ee33dae [0.4.0]=9eb86eb [0.5.0]=b4ed26c [0.6.0]=b8fa7f6)
 declare -A modules=([0.2.0]=real_pushes [0.3.0]=real_pushes_revision_2 [0.4.0]="real_pushes_revision_3 real_channels real_zones"
-    [0.5.0]="real_pushes_revision_3 real_channels real_zones")
-declare -A programs=([0.2.0]=shoal [0.3.0]=shoal [0.4.0]="shoal shoal-tracker" [0.5.0]="shoal shoal-tracker")
+    [0.5.0]="real_pushes_revision_3 real_channels real_zones" [0.6.0]="real_pushes_revision_3 real_channels real_zones")
+declare -A programs=([0.2.0]=shoal [0.3.0]=shoal [0.4.0]="shoal shoal-tracker" [0.5.0]="shoal shoal-tracker" [0.6.0]="shoal shoal-tracker")
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../..")
 SHOAL_BIN=$(realpath -m "${SHOAL_BIN:-$root/build/release/bin}")
 export SHOAL_BIN PYTHONPATH=$root/tests/support PYTHONDONTWRITEBYTECODE=1
@@ -18,7 +18,7 @@ while [[ $# -gt 0 && $1 != -* ]]; do
     releases+=("$1")
     shift
 done
-[[ ${#releases[@]} -gt 0 ]] || releases=(0.2.0 0.3.0 0.4.0 0.5.0)
+[[ ${#releases[@]} -gt 0 ]] || releases=(0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)
 
 status=0
 for release in "${releases[@]}"; do

@@ -1,4 +1,4 @@
-"""Pushes between the current programs and the recordings of 0.4.0 and 0.5.0, whose agents have revision 3.
+"""Pushes between the current programs and the recordings of 0.4.0 to 0.6.0, whose agents have revision 3.
 
 The classes repeat the tests of revision 2 with those recordings. real_pushes_revision_3.py repeats `Transfers` with the release's own programs.
 """
@@ -7,7 +7,7 @@ import random
 import unittest
 
 import test_push_revision_2 as revision_2
-from push_recording import REVISION_3, WITH_ZONES, messages
+from push_recording import REVISION_3, WITH_YIELD, WITH_ZONES, messages
 from released_push import MODEL, SAMPLED_SIZE, by_host, launches, share_source, write_source
 from released_support import read
 
@@ -16,7 +16,7 @@ class Recordings(unittest.TestCase):
     """ctest finds no inherited tests, so these run them."""
 
     def repeat(self, base, **attributes):
-        for release in (REVISION_3, WITH_ZONES):
+        for release in (REVISION_3, WITH_ZONES, WITH_YIELD):
             case = type(base.__name__, (base,), {"release": release, **attributes})
             result = unittest.defaultTestLoader.loadTestsFromTestCase(case).run(unittest.TestResult())
             self.assertTrue(result.testsRun and result.wasSuccessful(), "\n".join([release, *(text for _, text in result.errors + result.failures)]))

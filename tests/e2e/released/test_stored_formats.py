@@ -25,12 +25,13 @@ STOPPED, DOWNLOADING, SEEDING = 0, 4, 6
 REFUSED = 9
 INTERVAL = ("--interval", "30m")  # the stored peers have not expired yet
 FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, FOURTH_RELEASE = "20926f6", "5ac729d", "df1f779", "ee33dae"
+SEVENTH_RELEASE = "b8fa7f6"
 WANTED = {name: data for name, data in TREE.items() if name != "b/unwanted"}
 
 
 @contextlib.contextmanager
 def unpacked(fixture):
-    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "rollback", "unsent")
+    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "rollback", "unsent", "sample")
     with Sandbox(now=MADE_AT + MAKING_SECONDS if expires else None) as box:
         run([tool("tar"), "--extract", "--file", RELEASED / f"{fixture}.tar.gz"], cwd=ROOT, check=True)
         yield box
