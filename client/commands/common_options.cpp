@@ -73,6 +73,12 @@ void add_fleet_option(CLI::App& command, FleetAccess& access) {
         ->group("Trust");
 }
 
+void add_sync_option(CLI::App& command, bool& sync) {
+    command.add_flag("--sync,!--no-sync", sync,
+                     "Flush the content to disk before it gets its final name (default). --no-sync is for "
+                     "scratch space, where a power failure may destroy both the old and the new version");
+}
+
 void add_common_options(CLI::App& command, CommonOptions& options) {
     const char* const network = "Network";
     command

@@ -35,6 +35,9 @@ void add_fleet_option(CLI::App& command, FleetAccess& access);
 
 void add_common_options(CLI::App& command, CommonOptions& options);
 
+/// --sync and --no-sync, for a command that delivers content.
+void add_sync_option(CLI::App& command, bool& sync);
+
 /// For numbers. CLI11's own tells in 300 digits that they must not be above the largest double.
 CLI::Validator not_negative();
 

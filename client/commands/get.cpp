@@ -1,4 +1,5 @@
 #include "client/commands/commands.hpp"
+#include "client/commands/common_options.hpp"
 #include "client/commands/options.hpp"
 #include "client/metainfo/resolve.hpp"
 #include "client/output/print.hpp"
@@ -82,9 +83,7 @@ void setup_get(CLI::App& app) {
     command.add_flag("-f,--force", download.force, "Replace existing content of the same name");
     command.add_flag("--keep-old", download.keep_old,
                      "Like --force, but keep the replaced content as NAME.old");
-    command.add_flag("--sync", download.sync,
-                     "Flush the content to disk before it gets its final name, so that a power failure "
-                     "cannot leave incomplete content under that name");
+    add_sync_option(command, download.sync);
     add_common_options(command, options.common);
     show_in_help(command, {"--output", "--files", "--tracker", "--peer", "--listen", "--seed-for",
                            "--timeout", "--on-done", "--reuse", "--force", "--json"});

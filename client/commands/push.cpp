@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 
+#include "client/commands/common_options.hpp"
 #include "client/commands/push_command.hpp"
 #include "client/commands/remote_sources.hpp"
 #include "client/content/open_writers.hpp"
@@ -304,7 +305,7 @@ void setup_push(CLI::App& app) {
     command.add_flag("--checksum", options.push.checksum,
                      "Read all files, here and on the hosts, even if they seem unchanged");
     command.add_flag("--keep-old", options.push.keep_old, "Keep the replaced content as NAME.old");
-    command.add_flag("--sync", options.push.sync, "Flush the content to disk before it gets its final name");
+    add_sync_option(command, options.push.sync);
     add_duration(command, "--timeout", options.push.timeout,
                  "Give up on a host after this long without progress");
     add_tree_options(command, options.tree, true);

@@ -4,6 +4,7 @@ add_library(shoal_content STATIC
   file_copy.cpp
   file_jobs.cpp
   file_selection.cpp
+  flush_queue.cpp
   free_space.cpp
   hard_links.cpp
   open_writers.cpp

@@ -134,7 +134,7 @@ class Daemon::Parts {
         if (!options_.watch_folder.empty()) watch_.emplace(options_.watch_folder);
         counters_.started_at = system_seconds();
         wake_.add(loop_.file_descriptor());
-        wake_.add(engine_.file_descriptor());
+        for (const int descriptor : engine_.file_descriptors()) wake_.add(descriptor);
         wake_.add(hooks_.file_descriptor());
         wake_.add(audits_.file_descriptor());
         wake_.add(reload_signal_.file_descriptor());

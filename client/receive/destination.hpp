@@ -67,6 +67,8 @@ class Destination {
     /// Hashes the wanted files at the final path, and accepts them if all are right.
     /// @return how the existing files differ, or an empty string
     std::string verify(const Manifest& manifest, const DeliveryMethod::Inspection& inspection);
+    /// Puts content that verify() has accepted on stable storage.
+    void flush_in_place() const { method_.flush_in_place(); }
     /// Describes a difference that pieces do not show, such as a size or a mode, or returns an empty string.
     [[nodiscard]] std::string compare_tree(const Manifest& manifest, manifest::Match match) const;
     /// The same for the sizes of the files that were selected after a delivery.

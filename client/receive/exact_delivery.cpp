@@ -145,8 +145,7 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
             log::warning("cannot give a file its group, so its permissions are reduced",
                          {{"path", path_below(path(), file).string()}});
     }
-    // The copies in NAME.old must be as safe as the files that they stand for.
-    if (options.sync || (plan.keeps_old && !unchanged.empty())) staging.sync();
+    if (options.sync) staging.sync(whole && plan.replaces("") ? fs::path() : path());
     ContentWatch verified(files, staged);
     verified.move_to(path(), [&](const std::string& file) {
         return whole ? !plan.replaces(file)

@@ -196,7 +196,6 @@ void LocalCopy::lay_out() {
 }
 
 void LocalCopy::store(const std::vector<Progress>& progress) {
-    constexpr std::size_t kMaxSeparateFlushes = 64;
     std::vector<std::size_t> changed;
     for (std::size_t i = 0; i < files_.size(); ++i)
         if (progress[i].bytes != files_[i].stored.bytes || progress[i].verified != files_[i].stored.verified)

@@ -52,7 +52,7 @@ struct DraftHooks {
     std::function<Buffered(std::uint64_t offset, std::span<char> out, bool wait)> read;
     /// Is told of each piece once it can be read from the files, or has been rejected.
     std::function<void(std::uint32_t piece, bool accepted)> on_hashed{};
-    /// Each verified piece starts on its way to the disk at once, because the content will be synced.
+    /// Each verified piece starts on its way to the disk at once, because the content will be flushed.
     bool write_back = false;
     /// Records the writes to the files of a download, which need not be a draft.
     std::shared_ptr<WrittenFiles> written{};

@@ -255,7 +255,7 @@ class LateWriteErrors(PushFaultCase):
         self.lose(names="weights", beyond=30_000, at_fsync=False)
 
     def test_at_fsync(self):
-        self.lose("--sync", names="weights", beyond=30_000, at_close=False)
+        self.lose(names="weights", beyond=30_000, at_close=False)
 
     def test_in_every_file(self):
         self.lose()

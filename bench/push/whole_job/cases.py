@@ -7,6 +7,7 @@ MB = MBIT = 1_000_000
 STEPS = ("first", "unchanged", "edited", "next", "tenth", "shifted")
 _SMALL_UPDATES = ("first", "unchanged", "edited")
 _NEXT = ("first", "next")
+_FLUSH = ("push", "no_sync", "rsync_fsync")
 _MODELS = ("first", "next", "tenth", "shifted")
 
 
@@ -42,7 +43,9 @@ CASES = {
     "warm": Case(4, 500 * MB, 400 * MBIT, tools=("push", "publish", "chain"), steps=_NEXT),
     "slow-source": Case(4, 250 * MB, 200 * MBIT, source="kernel_cache", steps=_NEXT),
     "next-model": Case(4, 200 * MB, 400 * MBIT, tools=("push", "publish", "chain", "rsync"), steps=_MODELS),
-    "one-host": Case(1, 2500 * MB, tools=("push", "sync", "publish"), files=5, steps=_NEXT),
+    "one-host": Case(1, 2500 * MB, tools=("push", "publish"), files=5, steps=_NEXT),
+    "flush-large": Case(1, 2000 * MB, tools=_FLUSH),
+    "flush-small": Case(1, 200 * MB, tools=_FLUSH, files=200_000),
     "uncached": Case(4, 250 * MB, 400 * MBIT, source="direct_io"),
     "slow-host": Case(4, 250 * MB, 400 * MBIT, slow_host=100 * MBIT),
     "install": Case(20, 100 * MB, 50 * MBIT, install=True),

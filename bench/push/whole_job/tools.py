@@ -12,7 +12,8 @@ from shoal_testing.tools import tool
 from .cases import Case
 from .channel import publish_command
 
-PROGRAMS = {"push": "ssh", "sync": "ssh", "publish": "ssh", "chain": "socat", "rsync": "parallel-rsync", "sbcast": "sbcast"}
+PROGRAMS = {"push": "ssh", "no_sync": "ssh", "publish": "ssh", "chain": "socat", "rsync": "parallel-rsync", "rsync_fsync": "parallel-rsync",
+            "sbcast": "sbcast"}
 
 
 class Tools:
@@ -25,15 +26,18 @@ class Tools:
     def push(self, source: pathlib.Path) -> list[Any]:
         return [f"{BIN}/shoal", "push", source, "--to", DISK, "--hosts", ",".join(self._names), "--json", *self._push_options]
 
-    def sync(self, source: pathlib.Path) -> list[Any]:
-        """A push that waits for the disks, as a follower does."""
-        return [*self.push(source), "--sync"]
+    def no_sync(self, source: pathlib.Path) -> list[Any]:
+        return [*self.push(source), "--no-sync"]
 
     def publish(self, source: pathlib.Path) -> list[Any]:
         return publish_command(source)
 
     def rsync(self, source: pathlib.Path) -> list[Any]:
         return [tool("parallel-rsync"), "--host", " ".join(self._names), "--par", 64, "--timeout", 0, "--archive", source, f"{DISK}/"]
+
+    def rsync_fsync(self, source: pathlib.Path) -> list[Any]:
+        program, *words = self.rsync(source)
+        return [program, "--extra-arg=--fsync", *words]
 
     def chain(self, source: pathlib.Path) -> list[Any]:
         """tar, passed from host to host by tee. It verifies nothing, and one failed host stops all later ones."""

@@ -129,7 +129,7 @@ class Trial:
             raise command.Failure(f"{name} ended with {done.returncode}:\n{done.stdout[-2000:]}{done.stderr}")
         if case.rate:
             row["copies"] = row["seconds"] / case.one_copy_seconds
-        return {**row, **(push_phases(done.stdout, row["seconds"]) if name in ("push", "sync") else {})}
+        return {**row, **(push_phases(done.stdout, row["seconds"]) if name in ("push", "no_sync") else {})}
 
     def _evict_copies(self) -> None:
         """The older versions of all hosts would fill this one machine's memory, and leave none to warm for the new copies."""

@@ -17,6 +17,7 @@
 #include "client/receive/staging/finish_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
@@ -430,7 +431,7 @@ void ChannelFollowers::stop_hook(const Follower& follower) {
 
 void ChannelFollowers::write_out(const Follower& follower, const fs::path& folder) {
     of(follower).file_job = ++last_job_;
-    jobs_.start(last_job_, [folder](const client::FileJobs::Stopped&) { daemon::write_out(folder); });
+    jobs_.start(last_job_, [folder](const client::FileJobs::Stopped&) { flush_existing(folder); });
 }
 
 void ChannelFollowers::copy(const Follower& follower, const std::string& manifest, const fs::path& from,
@@ -460,7 +461,7 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
             if (other.state != manifest::FileState::kWrongMode) delete_all(to / other.path);
         client::finish_tree(facts, to, manifest::Match::kExact);
         folders.make_read_only(release);
-        daemon::write_out(to.parent_path());
+        flush_written(to.parent_path());
     });
 }
 

@@ -7,7 +7,6 @@
 
 #include <cerrno>
 #include <cstdio>
-#include <exception>
 #include <memory>
 #include <set>
 #include <system_error>
@@ -17,7 +16,6 @@
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
-#include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
 
 namespace shoal::daemon {
@@ -244,21 +242,6 @@ std::vector<fs::path> ReleaseFolders::hidden() const {
     for (const std::string& name : names_in(folder_))
         if (name.starts_with(kGone)) all.push_back(folder_ / name);
     return all;
-}
-
-void write_out(const fs::path& path) {
-    std::exception_ptr first_failure;
-    for_all(path, [&](const std::string& entry, const struct stat& info) {
-        try {
-            if (S_ISDIR(info.st_mode))
-                require_stored_renames(entry);
-            else if (info.st_nlink == 1)
-                sync_each_file(entry, DamagedFile::kDelete);
-        } catch (const Error&) {
-            if (!first_failure) first_failure = std::current_exception();
-        }
-    });
-    if (first_failure) std::rethrow_exception(first_failure);
 }
 
 }  // namespace shoal::daemon

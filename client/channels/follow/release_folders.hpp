@@ -77,9 +77,6 @@ class ReleaseFolders {
     Placement placement_;
 };
 
-/// Writes the files and folders below `path`, and itself, through to the disk. Throws Error after
-/// deleting damaged files. It skips hard links, which were written with the release that had them first.
-void write_out(const std::filesystem::path& path);
 using client::delete_all;
 
 }  // namespace shoal::daemon

@@ -1,22 +1,18 @@
 #include "client/daemon/torrents/content_delivery.hpp"
 
-#include <unistd.h>
-
 #include <utility>
 
 #include "client/receive/staging/link_check.hpp"
-#include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 
 namespace shoal::daemon {
 namespace {
 
 void compare_staged(const std::shared_ptr<Flushing::Comparison>& result, const manifest::Manifest& files,
-                    const std::filesystem::path& staged, const std::filesystem::path& live, bool keeps_old,
+                    const std::filesystem::path& staged, const std::filesystem::path& live,
                     const client::FileJobs::Stopped& stopped) {
     result->unchanged =
         client::find_unchanged_files(files, staged, live, [&](const auto&) { return !stopped(); });
-    // The delivery syncs the copies for NAME.old, and then has little to wait for.
-    if (keeps_old && !result->unchanged.empty()) ::syncfs(open_directory(staged).get());
     result->done = true;
 }
 
@@ -59,9 +55,12 @@ void ContentDelivery::flushed(Torrent& torrent) {
     if ((chosen || looking) && !parts_.places.has_all_wanted(torrent)) return;
     if (!torrent.record.is_staged()) {
         if (torrent.record.is_unverified() && !parts_.places.difference(torrent).empty()) return;
-        if (!torrent.record.awaits_files()) return announce_done(torrent);
-        if (torrent.record.is_unverified() || !torrent.destination.has_staging()) return;
+        if (torrent.record.awaits_files() &&
+            (torrent.record.is_unverified() || !torrent.destination.has_staging()))
+            return;
     }
+    if (awaits_disk(torrent, flushing)) return;
+    if (!torrent.record.needs_delivery()) return announce_done(torrent);
     const TorrentRecord& record = torrent.record;
     const std::string bytes = parts_.store.manifest(record.number).value_or("");
     auto facts = std::make_unique<const manifest::Manifest>(manifest::parse_manifest(bytes, record.name));
@@ -73,9 +72,27 @@ void ContentDelivery::flushed(Torrent& torrent) {
         if (!record.is_staged() && record.wants(number) && !record.is_placed(number))
             paths[number] = record.name + "/" + file.path;
     });
+    unstored_renames_.insert(record.folder);
     torrent.begin_delivery({paths.size(), false, std::move(facts)});
     record.is_staged() ? parts_.swarm.move(torrent.transfer.id(), record.folder)
                        : parts_.swarm.place_files(torrent.transfer.id(), paths);
+}
+
+bool ContentDelivery::awaits_disk(Torrent& torrent, Flushing& flushing) {
+    const TorrentRecord& record = torrent.record;
+    if (!record.needs_delivery() && (record.done_at != 0 || torrent.is_source())) return false;
+    if (flushing.stored && *flushing.stored) return false;
+    if (!flushing.stored) {
+        client::FlushQueue::Request request;
+        if (record.needs_delivery()) request.written = torrent.destination.staging_layout().content("");
+        if (record.needs_delivery() && torrent.files > kMaxSeparateFlushes)
+            request.descriptor = torrent.destination.staging().descriptor();
+        if (!record.is_staged() || (record.may_replace() && !torrent.single_file))
+            request.existing = torrent.destination.path();
+        flushing.stored = parts_.flushes.add(torrent.number(), std::move(request));
+    }
+    torrent.await_job(flushing);
+    return true;
 }
 
 bool ContentDelivery::are_intact(Torrent& torrent, const std::string& manifest_bytes,
@@ -97,15 +114,14 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
     if (flushing.comparison && flushing.comparison->done) return false;
     if (!flushing.comparison) {
         flushing.comparison = std::make_shared<Flushing::Comparison>();
-        const bool keeps_old = parts_.settings.options().keep_old || torrent.record.keep_old;
         starter_.jobs().start(
             torrent.number(),
             std::bind_front(compare_staged, flushing.comparison,
                             client::incoming_files(facts, torrent.record),
                             torrent.destination.staging_layout().content(torrent.record.name),
-                            torrent.destination.path(), keeps_old));
+                            torrent.destination.path()));
     }
-    torrent.await_comparison(flushing);
+    torrent.await_job(flushing);
     return true;
 }
 
@@ -161,6 +177,8 @@ void ContentDelivery::take_over_place(Torrent& torrent) {
 }
 
 bool ContentDelivery::content_moved(Torrent& torrent, const Delivering& delivery) {
+    if (unstored_renames_.contains(torrent.record.folder)) require_stored_renames(torrent.record.folder);
+    unstored_renames_.erase(torrent.record.folder);
     torrent.destination.commit();
     if (torrent.record.file_choices.empty()) {
         // A client that waits for the content need not wait for the next activity report.

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <set>
+#include <string>
+
 #include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
@@ -21,6 +24,9 @@ class ContentDelivery {
     void abort(Torrent& torrent);
 
   private:
+    /// Returns whether the content is still on its way to stable storage. The torrent is flushed again when
+    /// that ends.
+    bool awaits_disk(Torrent& torrent, Flushing& flushing);
     /// Returns whether the staged files are still being compared with the directory that they replace. The
     /// torrent is flushed again when that ends.
     bool awaits_comparison(Torrent& torrent, const manifest::Manifest& facts, Flushing& flushing);
@@ -34,6 +40,8 @@ class ContentDelivery {
 
     EngineParts& parts_;
     TorrentStarter& starter_;
+    /// Directories that have received content since their last fsync. One call serves many small torrents.
+    std::set<std::string> unstored_renames_;
 };
 
 }  // namespace shoal::daemon

@@ -31,6 +31,7 @@ struct EngineParts {
     ContentPlaces places{torrents, store, saver, swarm};
     StagingPool staging{saver, queue};
     WebSeedRounds web_seeds{torrents, store, web_seed_rules, outcomes.guard()};
+    client::FlushQueue flushes{};
 };
 
 }  // namespace shoal::daemon

@@ -83,6 +83,16 @@ bool SwarmEngine::join_next() {
             torrent->request_flush();
         });
     }
+    for (const client::FileJobs::Ended& flush : parts_.flushes.take()) {
+        Torrent* const torrent = parts_.torrents.find(flush.id);
+        if (torrent == nullptr || !torrent->is<Flushing>()) continue;
+        parts_.outcomes.guarded(*torrent, [&] {
+            if (!flush.failure) return torrent->request_flush();
+            starter_.forget_pieces(*torrent);
+            parts_.traffic.update(*torrent);
+            std::rethrow_exception(flush.failure);
+        });
+    }
     starter_.poll_checks();
     return starter_.join_waiting();
 }
@@ -223,6 +233,7 @@ void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
     const bool delivered = torrent.record.done_at != 0 && !torrent.record.needs_delivery();
     if (delivered && !untold) return;
+    torrent.forget_flush();
     if (torrent.await_flush()) torrent.transfer.expect_flush();
 }
 

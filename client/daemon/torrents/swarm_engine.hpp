@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <string>
 #include <vector>
 
@@ -34,7 +35,9 @@ class SwarmEngine : public Engine {
     /// @return whether more could at once
     bool join_next();
     /// Readable when join_next() has something to do that no event tells of.
-    [[nodiscard]] int file_descriptor() { return starter_.jobs().file_descriptor(); }
+    [[nodiscard]] std::array<int, 2> file_descriptors() {
+        return {starter_.jobs().file_descriptor(), parts_.flushes.file_descriptor()};
+    }
     /// Ends the writes before the last save, so that the next start need not hash the staged files. `flushed`
     /// tells when they have ended.
     void pause_downloads();

@@ -24,6 +24,10 @@ bool Torrent::await_flush() {
     return true;
 }
 
+void Torrent::forget_flush() {
+    if (auto* const flushing = std::get_if<Flushing>(&work_)) flushing->stored = nullptr;
+}
+
 void Torrent::permit_repair() {
     if (record.role == TorrentRole::kRelease)
         destination.allow_replacing();

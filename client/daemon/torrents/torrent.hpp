@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "client/content/content_watch.hpp"
+#include "client/content/flush_queue.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/state/state_store.hpp"
@@ -48,6 +49,7 @@ struct Flushing {
         client::UnchangedFiles unchanged;  ///< a job writes it until `done`
         std::atomic<bool> done = false;
     };
+    client::FlushQueue::Done stored;         ///< null until the flush to stable storage has begun
     std::shared_ptr<Comparison> comparison;  ///< null until it has begun
 };
 /// Complete content, or files that were chosen later, take their place.
@@ -146,8 +148,10 @@ class Torrent {
     /// Permits it to replace its own files. Only a release may also lose other files, because its directory
     /// belongs to the daemon.
     void permit_repair();
-    /// Returns to Flushing until the comparison has ended.
-    void await_comparison(Flushing flushing) { work_ = std::move(flushing); }
+    /// Returns to Flushing until the flush or the comparison has ended.
+    void await_job(Flushing flushing) { work_ = std::move(flushing); }
+    /// More pieces have arrived, which an earlier flush to stable storage does not cover.
+    void forget_flush();
     void begin_delivery(Delivering delivery) { work_ = std::move(delivery); }
     /// Records that other files were chosen during a delivery. Returns false if it is not Delivering.
     bool defer_choices();

@@ -89,6 +89,8 @@ void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_
 
 bool TorrentStarter::join_waiting() {
     if (parts_.staging.retired() >= parts_.settings.options().fitting) parts_.staging.flush_state();
+    // Each torrent that waits for the disk keeps its lock file open.
+    if (parts_.flushes.waiting() >= parts_.settings.options().fitting) return false;
     for (int joins = 0; joins < kJoinsAtOnce; ++joins) {
         Torrent* const torrent = parts_.queue.next();
         if (torrent == nullptr) {
@@ -120,7 +122,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     spec.label = record.name;
     spec.paused = !record.started;
     spec.read_only = torrent.is_source();
-    spec.draft.write_back = record.role == TorrentRole::kRelease;
+    spec.draft.write_back = true;
     const client::Magnet magnet =
         record.magnet.empty() ? client::Magnet{} : client::parse_magnet(record.magnet);
     std::vector<std::string> hosts;

@@ -59,7 +59,7 @@ struct PushOptions {
     ChmodRules chmod;
     bool dry_run = false;
     bool keep_old = false;
-    bool sync = false;
+    bool sync = true;
     bool checksum = false;      ///< read everything, at both ends
     bool stores_hashes = true;  ///< in the cache
 };

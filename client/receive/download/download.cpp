@@ -213,6 +213,7 @@ void Download::join_with_pieces(TimePoint now) {
 
 void Download::use_what_is_in_place(TimePoint now) {
     transfer_.leave();
+    if (options_.sync) destination_.flush_in_place();
     claim_.release();
     const std::filesystem::path path = destination_.path();
     if (!options_.force && destination_.record().wants_all())

@@ -32,7 +32,7 @@ struct DownloadOptions {
     std::filesystem::path target = ".";  ///< the folder that receives the content
     bool force = false;                  ///< replace other content of the same name
     bool keep_old = false;               ///< what `force` replaces stays beside it, see OldContent
-    bool sync = false;                   ///< on stable storage before it gets its name
+    bool sync = true;                    ///< on stable storage before it gets its name or is reported
     std::filesystem::path reuse;         ///< an older version of the content; empty: none
     std::vector<std::string> files;      ///< globs, see select_files; empty: all
     SeedingGoals goals;

@@ -286,6 +286,11 @@ DeliveryMethod::Finding Replacement::inspect(const Manifest& manifest, const Ins
     return {true};
 }
 
+void Replacement::flush_in_place() const {
+    const std::jthread watch = watch_flush(destination_, listener_.step);
+    flush_existing(destination_);
+}
+
 void Replacement::warn_about_immovable() const {
     if (survey_.immovable.empty()) return;
     listener_.warn(fmt::format("left {} of another user in place, first {}",
@@ -438,9 +443,8 @@ void Replacement::move_into_place(const WorkDirectory& work, const StagingFolder
                       [this] { step(); });
     // What stays must be private before files arrive in it, or the directory above it is opened.
     restrict_access(plan);
-    // The copies in NAME.old must be as safe as the files that they stand for.
-    if (sync || (keep_old_ && !plan.merged.empty())) {
-        staging.sync([this] { step(); });
+    if (sync) {
+        staging.sync(plan.replaces("") ? fs::path() : destination_, [this] { step(); });
         for (const auto& [path, entry] : listing_) {
             if (entry.type != S_IFREG || !incoming[entry.number] || !plan.replaces(path)) continue;
             const std::string file = text_below(staged, path);

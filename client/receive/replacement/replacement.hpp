@@ -70,6 +70,7 @@ class Replacement final : public DeliveryMethod {
     /// Uses the last comparison, unless it has waited. A destination that is up to date gets its modes and
     /// times, and is recorded as pushed.
     Finding inspect(const Manifest& manifest, const Inspection& inspection) override;
+    void flush_in_place() const override;
     void require_replaceable(bool everything) const override;
     [[nodiscard]] Manifest wanted(const Manifest& manifest) const override;
     [[nodiscard]] const std::vector<bool>& pieces_in_place() const override {

@@ -9,6 +9,7 @@
 #include "client/content/content_watch.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 #include "client/receive/update/tree_comparison.hpp"
+#include "common/posix/lost_writes.hpp"
 
 namespace shoal::client {
 
@@ -52,6 +53,8 @@ class DeliveryMethod {
     [[nodiscard]] virtual std::filesystem::path path() const = 0;
     /// Compares the existing content, and accepts it if it is complete.
     virtual Finding inspect(const Manifest& manifest, const Inspection& inspection) = 0;
+    /// Puts content that inspect() has accepted on stable storage. Its writer may not have done that.
+    virtual void flush_in_place() const { flush_existing(path()); }
     /// Throws if a mount point prevents the delivery, or the replacement of `everything` at the final path.
     virtual void require_replaceable(bool everything) const = 0;
 

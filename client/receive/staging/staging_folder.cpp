@@ -404,12 +404,13 @@ void StagingFolder::deliver_rest(const std::string& name) const {
     }
 }
 
-void StagingFolder::sync(const std::function<void()>& on_progress) const {
+void StagingFolder::sync(const fs::path& staying, const std::function<void()>& on_progress) const {
     const std::jthread watch = watch_flush(folder_, [&] {
         progress_marker().touch();
         if (on_progress) on_progress();
     });
-    FileSystemSync(lock_.descriptor()).require_stored(folder_ / kContent, DamagedFile::kDelete);
+    flush_written(folder_ / kContent, lock_.descriptor());
+    if (!staying.empty()) flush_existing(staying);
 }
 
 void StagingFolder::remove() {

@@ -103,8 +103,11 @@ class StagingFolder {
     /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
     [[nodiscard]] std::vector<std::string> noted_files() const;
     /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
+    /// @param staying      an existing directory from which the delivery keeps files; may be empty
     /// @param on_progress  is called on another thread while that advances; may be null
-    void sync(const std::function<void()>& on_progress = nullptr) const;
+    void sync(const std::filesystem::path& staying, const std::function<void()>& on_progress = nullptr) const;
+    /// Has been open since before the content was written; see flush_written().
+    [[nodiscard]] int descriptor() const { return lock_.descriptor(); }
     /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
     /// throws Error (kFileSystem) also where a link in it would lead them elsewhere.

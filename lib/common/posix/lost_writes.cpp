@@ -15,6 +15,7 @@
 #include <initializer_list>
 #include <optional>
 #include <system_error>
+#include <vector>
 
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
@@ -28,14 +29,22 @@ bool has_type(const struct statfs& system, std::initializer_list<std::uint32_t> 
     return std::ranges::find(types, static_cast<std::uint32_t>(system.f_type)) != types.end();
 }
 
-/// syncfs does not reach a FUSE server, and it reports no failed write before Linux 5.8.
-bool syncfs_is_sufficient(int descriptor) {
-    struct statfs system {};
-    utsname kernel{};
-    return ::uname(&kernel) == 0 && ::strverscmp(kernel.release, "5.8") >= 0 &&
-           ::fstatfs(descriptor, &system) == 0 &&
-           has_type(system,
-                    {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC, TMPFS_MAGIC});
+/// Lists `root` and the files and directories below it, unless they are too many to flush one by one.
+std::optional<std::vector<fs::path>> list_small_tree(const fs::path& root) {
+    std::vector<fs::path> paths{root};
+    std::error_code error;
+    for (fs::recursive_directory_iterator entry(root, fs::directory_options::skip_permission_denied, error),
+         end;
+         !error && entry != end; entry.increment(error)) {
+        if (paths.size() == kMaxSeparateFlushes) return std::nullopt;
+        std::error_code gone;
+        if (entry->is_regular_file(gone) || entry->is_directory(gone)) paths.push_back(entry->path());
+    }
+    return paths;
+}
+
+bool is_storage_error(int reason) {
+    return reason == EIO || reason == ENOSPC || reason == EDQUOT;
 }
 
 /// Returns 0 or errno.
@@ -116,7 +125,37 @@ void require_stored_renames(const fs::path& directory) {
     const FileDescriptor opened = open_directory(directory);  // fails without read permission
     if (opened.get() < 0 || ::fsync(opened.get()) == 0) return;
     const int reason = errno;
-    if (reason == EIO || reason == ENOSPC || reason == EDQUOT) throw file_error(directory.string(), reason);
+    if (is_storage_error(reason)) throw file_error(directory.string(), reason);
+}
+
+void flush_written(const fs::path& root, int descriptor) {
+    if (list_small_tree(root)) return sync_each_file(root, DamagedFile::kDelete);
+    const FileDescriptor directory = open_directory(root);
+    FileSystemSync(descriptor < 0 ? directory.get() : descriptor).require_stored(root, DamagedFile::kDelete);
+}
+
+void flush_existing(const fs::path& root) {
+    const auto flush = [](const fs::path& path, int (*call)(int)) {
+        const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+        if (file.get() < 0 || call(file.get()) == 0 || !is_storage_error(errno)) return;
+        const int reason = errno;
+        ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+        throw LostWriteError(path, reason);
+    };
+    // A network file system has stored each file when its writer closed it.
+    const auto paths = list_small_tree(root);
+    if (!paths) return flush(root, ::syncfs);
+    for (const fs::path& path : *paths) flush(path, ::fsync);
+    require_stored_renames(root.parent_path());
+}
+
+bool syncfs_is_sufficient(int descriptor) {
+    struct statfs system {};
+    utsname kernel{};
+    return ::uname(&kernel) == 0 && ::strverscmp(kernel.release, "5.8") >= 0 &&
+           ::fstatfs(descriptor, &system) == 0 &&
+           has_type(system, {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC,
+                             TMPFS_MAGIC, OVERLAYFS_SUPER_MAGIC});
 }
 
 FileSystemSync::FileSystemSync(int descriptor)

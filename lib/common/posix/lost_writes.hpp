@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <filesystem>
 
 #include "common/base/error.hpp"
@@ -43,6 +44,21 @@ void sync_each_file(const std::filesystem::path& root, DamagedFile damaged);
 /// Stores the renames that delivered content to `directory`. Unlike sync_folder(), it throws Error if the
 /// file system supports that and fails. The content is intact, so nothing is deleted.
 void require_stored_renames(const std::filesystem::path& directory);
+
+/// Up to this many files are flushed one by one, because syncfs(2) also waits for the data of other programs.
+inline constexpr std::size_t kMaxSeparateFlushes = 64;
+
+/// Puts a file or tree that this program has written on stable storage. Throws LostWriteError after deleting
+/// damaged files.
+/// @param descriptor  of a file on the same file system that was opened before the writes, or -1
+void flush_written(const std::filesystem::path& root, int descriptor = -1);
+
+/// The same for content that was found at `root`, and for its name. Nothing is deleted, and what this user
+/// cannot open is skipped.
+void flush_existing(const std::filesystem::path& root);
+
+/// syncfs does not reach a FUSE server, and it reports no failed write before Linux 5.8.
+bool syncfs_is_sufficient(int descriptor);
 
 /// One call of syncfs(2), which is much faster than an fsync for each of many files.
 class FileSystemSync {

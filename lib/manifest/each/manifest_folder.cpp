@@ -90,9 +90,7 @@ Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bo
 }
 
 void ManifestFolder::flush(const std::vector<Staged>& manifests) const {
-    // The file system as a whole may have gigabytes to write that are not ours: not for a few files.
-    constexpr std::size_t kFew = 64;
-    if (manifests.size() > kFew && FileSystemSync(files_.get()).stored_all()) return;
+    if (manifests.size() > kMaxSeparateFlushes && FileSystemSync(files_.get()).stored_all()) return;
     for (const Staged& manifest : manifests) {
         const FileDescriptor file(
             ::openat(hidden_.descriptor(), manifest.temporary.c_str(), O_RDONLY | O_CLOEXEC));

@@ -129,19 +129,24 @@ class Get(ClientTest):
         self.start_seed()
         random_file(self.target / "set/a.bin", 1000)
         self.disk.fail_directory_sync()
-        self.assert_failed(self.get(self.torrent, self.target, *self.peer, "--force", "--sync"), 5, f"target: {IO_ERROR}")
+        self.assert_failed(self.get(self.torrent, self.target, *self.peer, "--force"), 5, f"target: {IO_ERROR}")
         self.assertEqual(self.recovers("--force")["downloaded"], 0)
         self.assertEqual(list(self.disk.stored.glob(".shoal-*")), [])
 
     def test_sync_reaches_everything_and_a_failure_is_not_forgotten(self):
         self.start_seed()
         self.disk.lose(MIB, "*.bin", at_close=False)
-        self.fails(".bin", "--sync")
-        self.fails(".bin", "--sync")
+        self.fails(".bin")
+        self.fails(".bin")
         before = len(self.disk.synced())
-        self.recovers("--sync")
+        self.recovers()
         self.assertLessEqual({"set", "set/a.bin", "set/b.bin", "set/sub", "set/sub/c.bin", "/"},
                              {path.split("/content/")[-1] for path in self.disk.synced()[before:]})
+
+    def test_no_sync_flushes_no_content(self):
+        self.start_seed()
+        self.recovers("--no-sync")
+        self.assertEqual([path for path in self.disk.synced() if path.endswith(".bin")], [])
 
 
 class Push(ClientTest):
@@ -181,7 +186,7 @@ class Push(ClientTest):
         self.fails_and_recovers()
 
     def test_an_error_at_fsync(self):
-        self.fails_and_recovers("--sync", at_close=False)
+        self.fails_and_recovers(at_close=False)
 
 
 class Daemon(DaemonTest):
@@ -241,17 +246,14 @@ class Daemon(DaemonTest):
         self.running = self.daemon()
         self.assert_delivered(self.disk.stored)
 
-    def test_a_failed_flush_at_shutdown_is_not_forgotten(self):
+    def test_an_error_at_fsync(self):
         self.disk.lose(MIB, "b.bin", at_close=False)
         self.add()
-        self.running.wait_for("torrent done")
+        self.wait_for_error(f"b.bin: {QUOTA}")
+        self.assertFalse((self.disk.stored / "set").exists())
         self.running.stop()
-        self.assertIn(f"b.bin: {QUOTA}", self.running.output())
         self.disk.heal()
         self.running = self.daemon()
-        self.wait_for_error("different content")
-        self.resume()
-        wait_until(lambda: self.rows(self.running)[0]["state"] == "seeding" and not self.saved(1)["staged"], "the repair")
         self.assert_delivered(self.disk.stored)
 
     def test_a_replacement_that_is_not_stored_is_finished_without_a_seed(self):

@@ -101,8 +101,6 @@ class Daemon(Scenario):
         self.confirmed.append("done")
 
     def check_at_once(self):
-        if self.power_cut:
-            return  # see repair()
         for folder in (self.target, self.other):
             if (folder / "set").exists():
                 for name, value in tree(folder / "set").items():
@@ -123,26 +121,11 @@ class Daemon(Scenario):
 
     def check(self):
         try:
-            if self.power_cut:
-                self.repair(self.daemon)
             self.check_again(self.daemon)
             require("set aside" not in self.daemon.output(), "a state file was damaged:\n" + self.daemon.output())
         finally:
             code = self.daemon.stop()
         require(code == 0, f"the second run ended with {code}")
-
-    def repair(self, daemon):
-        """What the documents tell to do after a power cut: have replaced what is not the content any more."""
-        if not self.torrents(daemon):
-            return
-
-        def settled():
-            row = self.torrents(daemon)[0]
-            if row["error"] == 3:
-                daemon.rpc("torrent-start", ids=1)
-            place = pathlib.Path(row["downloadDir"]) / "set"
-            return row["status"] == 6 and row["leftUntilDone"] == 0 and self.is_whole(tree(place))
-        wait_until(settled, "the content after a power cut")
 
     def is_whole(self, found):
         return found == self.shared.new
@@ -355,7 +338,3 @@ class DaemonWatch(Daemon):
         reason = self.watch / "refused" / "bad.torrent.reason.txt"
         require(reason.exists() and reason.read_text().endswith("\n"), "a file is refused without its reason")
         super().check_again(daemon)
-
-    def repair(self, daemon):
-        wait_until(self.all_taken, "the files taken")
-        super().repair(daemon)

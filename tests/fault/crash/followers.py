@@ -86,9 +86,6 @@ class DaemonFollow(Daemon):
             require(tree(current) in (self.shared.old, self.shared.new), f"a mixture: {sorted(tree(current))}")
             require("new" not in self.confirmed or tree(current) == self.shared.new, "a confirmed switch is undone")
 
-    def repair(self, daemon):
-        """Nobody has to: whoever follows a channel is to have its release."""
-
     def check_again(self, daemon):
         if not daemon.rpc("channel-get")["channels"]:
             require("followed" not in self.confirmed, "a confirmed channel is not followed any more")

@@ -23,10 +23,8 @@ class Get(Scenario):
         self.hooks = self.folder / "hooks"
 
     def args(self):
-        # Only so it promises anything about a power cut.
-        sync = ["--sync"] if self.power_cut else []
         return [program("shoal"), "get", self.shared.torrent, "-o", self.target, "--peer", self.shared.address, "--listen", "127.0.0.1:0",
-                "--no-dht", "--no-lsd", "--seed-for", "0", "--timeout", "150s", "--on-done", f"echo done >>{self.hooks}", *sync, *self.OPTIONS,
+                "--no-dht", "--no-lsd", "--seed-for", "0", "--timeout", "150s", "--on-done", f"echo done >>{self.hooks}", *self.OPTIONS,
                 *self.shared.thread_options]
 
     def wanted(self):

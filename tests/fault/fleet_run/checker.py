@@ -9,6 +9,7 @@ from shoal_testing.sshd import DISK, TMPDIR
 
 from . import content
 from .disk import entries_below
+from .machine import DOWNLOADS, GOT, PUSHED, RELEASES
 
 TRUTH = "what a command reports is true"
 NO_LOSS = "no user's file and no last good copy is lost"
@@ -57,6 +58,23 @@ def check_copy(claim, machine, directory, files):
     """A file that the operator may have deleted can be missing, but it cannot be wrong."""
     wrong = difference(machine.path(directory), files, machine.damaged, machine.lost_files)
     require(not wrong, TRUTH, f"{claim}, but in {machine.name}:{directory}, {wrong}")
+
+
+def check_whole_versions(machine, files_of):
+    """After a power cut, before any program runs: each final path holds one whole version, and what was called verified is there."""
+    directories = {f"{area}/{path.name}" for area in (GOT, DOWNLOADS) for path in machine.path(area).glob("c*")}
+    for directory in sorted(directories | machine.delivered | {f"{PUSHED}/model", f"{RELEASES}/current"}):
+        area, path = os.path.dirname(directory), machine.path(directory)
+        deleted = area in machine.deleted_from
+        if not path.exists():
+            require(deleted or directory not in machine.delivered, TRUTH, f"a power cut has taken {machine.name}:{directory}")
+            continue
+        name = path.name if area in (GOT, DOWNLOADS) else content.name_at(path)
+        require(name or deleted, NO_LOSS, f"after a power cut, {machine.name}:{directory} has no version")
+        # `get` may have selected one file, and a daemon may have begun a removal.
+        may_lack = deleted or area == GOT or (area == DOWNLOADS and directory not in machine.delivered)
+        wrong = name and difference(path, files_of(name), machine.damaged, may_lack)
+        require(not wrong, NO_LOSS, f"after a power cut, in {machine.name}:{directory}, {wrong}")
 
 
 def check_user_files(machine):

@@ -12,7 +12,7 @@ from shoal_testing.tools import tool
 
 _BLOCK = 4096
 _FIBMAP = 1
-_EXT4_IOC_SHUTDOWN, _NO_LOG_FLUSH = 0x8004587D, 2
+EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
 
 
 class Disk:
@@ -30,7 +30,7 @@ class Disk:
         with contextlib.ExitStack() as stack:
             descriptor = os.open(self._host.disk, os.O_RDONLY)
             stack.callback(os.close, descriptor)
-            fcntl.ioctl(descriptor, _EXT4_IOC_SHUTDOWN, struct.pack("I", _NO_LOG_FLUSH))
+            fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
 
     def make_read_only(self):
         """As ext4 does after an error. That lasts until `mount_again`."""

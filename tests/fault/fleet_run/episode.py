@@ -2,6 +2,7 @@
 
 import collections
 import datetime
+import os
 import pathlib
 import signal
 import tempfile
@@ -142,6 +143,8 @@ class Episode:
         for machine in self.testbed.machines.values():
             checker.check_user_files(machine)
             machine.damaged, machine.has_transfers = set(), False
+            machine.delivered = {path for path in machine.delivered if os.path.dirname(path) not in machine.deleted_from}
+            machine.deleted_from = set()
         for machine in self._servers():
             require("set aside" not in machine.server.output(), NO_LOSS, f"{machine.server.log.name} reports damaged state")
         self.testbed.check_sources()

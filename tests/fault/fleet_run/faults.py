@@ -85,9 +85,12 @@ class Faults:
             machine.responds, machine.lost_files, machine.rebooted = False, True, True
             wait_until(lambda: machine.signal_all(signal.SIGKILL) or not machine.host.processes(), "the machine's programs have ended")
             machine.disk.stop_writing()
+            machine.has_power = False
             machine.stop_server()
             yield
             machine.disk.mount_again()
+            machine.has_power = True
+            checker.check_whole_versions(machine, self.testbed.files)
             machine.control("boot").write_text(f"{uuid.uuid4()}\n")
         machine.start_server()
         machine.responds = True

@@ -33,6 +33,7 @@ class FileChanges:
         skip_unless(paths)
         machine.suffered.append(ANY_ERROR)
         machine.lost_files = True
+        machine.deleted_from.add(AREAS[area])
         machine.user_files -= {entry.name for path in paths for entry in entries_below(path)}
         run([tool("rm"), "-rf", *paths])
 

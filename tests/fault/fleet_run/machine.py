@@ -41,6 +41,9 @@ class Machine:
         self.suffered = []  # a pattern for the errors that each fault explains, since the fleet last settled
         self.lost_files = False  # to its operator or to a power cut, in the same period
         self.rebooted = self.has_transfers = self.damaged_packets = False  # in the same period
+        self.has_power = True
+        self.delivered = set()  # the directories that a command has called verified, and that nobody has removed
+        self.deleted_from = set()  # the areas in which its operator has deleted files, since the fleet last settled
         self.damaged = set()  # the bytes of the files in which the test has changed a bit
         self.user_files = set()
         self.path(CONTROLS).mkdir()

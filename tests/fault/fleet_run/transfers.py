@@ -41,6 +41,13 @@ class Transfers:
     def pushes_to(self, machine):
         return machine in self._pushed
 
+    @staticmethod
+    def _confirm_copy(claim, machine, directory, files):
+        """A disk without power cannot be read. Its copies are checked when it is back."""
+        machine.delivered.add(directory)
+        if machine.has_power:
+            checker.check_copy(claim, machine, directory, files)
+
     def _manifest(self, name):
         return self._testbed.folder / f"{name}.torrent"
 
@@ -85,8 +92,8 @@ class Transfers:
         files = {file: data for file, data in self._testbed.files(name).items() if selection in ("all", file)}
         options = [*([] if selection == "all" else ["--files", selection]), *(["--force"] if repair else [])]
         yield from job.run(machine, "get", self._link(name, by), "-o", GOT, "--no-dht", *machine.network_options(), *options)
-        if job.code == 0 and not machine.rebooted:
-            checker.check_copy(f"{job} succeeded", machine, f"{GOT}/{name}", files)
+        if job.code == 0:
+            self._confirm_copy(f"{job} succeeded", machine, f"{GOT}/{name}", files)
         job.require_reason(machine)
 
     @action
@@ -105,8 +112,8 @@ class Transfers:
                 yield from job.run(machine, "resume", info_hash)
                 if (yield from job.run(machine, "wait", info_hash)) == 0:
                     break
-        if job.code == 0 and not machine.rebooted and not any(other.kind == "remove" for other in job.concurrent):
-            checker.check_copy(f"{job} succeeded", machine, f"{DOWNLOADS}/{name}", self._testbed.files(name))
+        if job.code == 0 and not any(other.kind == "remove" for other in job.concurrent):
+            self._confirm_copy(f"{job} succeeded", machine, f"{DOWNLOADS}/{name}", self._testbed.files(name))
         job.require_reason(machine)
 
     @action
@@ -116,6 +123,7 @@ class Transfers:
     def _remove(self, machine, name, job, repair=False):
         yield from self._seed(name)
         self._confirmed.discard((machine, name))
+        machine.delivered.discard(f"{DOWNLOADS}/{name}")
         self._cancel_adds(job)
         yield from job.run(machine, "remove", self.info_hashes[name], "--delete-content")
         if job.code == 0 and "deleted" in job.output and all(other.cancelled for other in job.concurrent) and not machine.lost_files:
@@ -183,13 +191,13 @@ class Transfers:
             elif audit:
                 wrong = checker.difference(machine.path(f"{PUSHED}/model"), self._testbed.files(name))
                 require(not wrong, TRUTH, f"after {job} with --checksum, {wrong} on {machine.name}")
-            elif not job.concurrent and not machine.rebooted:
-                checker.check_copy(f"{job} reported it as verified", machine, f"{PUSHED}/model", self._testbed.files(name))
+            elif not job.concurrent:
+                self._confirm_copy(f"{job} reported it as verified", machine, f"{PUSHED}/model", self._testbed.files(name))
 
     def check_final_names(self):
-        """Whatever became of a job, no wrong file has a final name. Without --sync, that does not hold across a power cut."""
+        """Whatever became of a job, no wrong file has a final name."""
         for kind, machine, name in self._last_attempts:
-            if kind in ("get", "add") and not machine.rebooted:
+            if kind in ("get", "add"):
                 directory = machine.path(GOT if kind == "get" else DOWNLOADS) / name
                 wrong = checker.difference(directory, self._testbed.files(name), machine.damaged, may_lack=True)
                 require(not wrong, TRUTH, f"{kind} has delivered {name} to {machine.name}, but {wrong}")
@@ -201,6 +209,7 @@ class Transfers:
     def remove_all(self):
         for kind, machine, name in list(self._last_attempts):
             if kind == "get":
+                machine.delivered.discard(f"{GOT}/{name}")
                 shutil.rmtree(machine.path(GOT) / name)
             elif kind == "add":
                 self.remove(machine.name, name)

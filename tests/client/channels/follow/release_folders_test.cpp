@@ -127,7 +127,6 @@ TEST_F(ReleaseFoldersTest, IsReadOnlyUntilItIsDeleted) {
     folders.open();
     fill("1");
     folders.make_read_only("1");
-    write_out(folders.path("1"));
     for (const fs::path& path : {fs::path("1"), fs::path("1/today/sub"), fs::path("1/today/sub/file")})
         EXPECT_FALSE(anybody_writes(folders.path(path.string())));
     const fs::path hidden = folders.hide("1");

@@ -87,16 +87,24 @@ class EngineSteps : public ::testing::Test {
             activity.done = activity.wanted_done = activity.wanted;
         engine_->handle(client::ActivityChanged{{activity}});
     }
+    /// The swarm has written its pieces, and says so again once the disk has them.
+    void flush(client::TorrentId id) {
+        engine_->handle(client::Flushed{id});
+        pollfd stored{engine_->file_descriptors()[1], POLLIN, 0};
+        ASSERT_EQ(::poll(&stored, 1, 60'000), 1);
+        engine_->join_next();
+        engine_->handle(client::Flushed{id});
+    }
     /// All of it is downloaded, and on its way to its final name.
     void deliver(client::TorrentId id, const std::string& name = "show") {
         download(id, name);
         engine_->handle(client::Finished{id});
-        engine_->handle(client::Flushed{id});
+        flush(id);
     }
     /// Both files are where the swarm looks for them.
     void expect_content() {
         // A move goes on in the background after a kill.
-        pollfd moved{engine_->file_descriptor(), POLLIN, 0};
+        pollfd moved{engine_->file_descriptors()[0], POLLIN, 0};
         while (swarm_->torrents.empty() && ::poll(&moved, 1, 60'000) == 1) engine_->join_next();
         ASSERT_EQ(swarm_->torrents.size(), 1u);
         const std::filesystem::path folder = swarm_->torrents.begin()->second.spec.folder / "show";
@@ -208,7 +216,7 @@ TEST_F(EngineSteps, SaveACompleteTorrentOfOnePieceWithoutTheSwarm) {
     engine_->add(request);
     swarm_->torrents.at(1).store(0, "blob", std::string(kFileBytes, 'b'));
     engine_->handle(client::Finished{1});
-    engine_->handle(client::Flushed{1});
+    flush(1);
     engine_->handle(client::ContentMoved{1, downloads_});
     client::TorrentActivity activity;
     activity.torrent = 1;
@@ -277,7 +285,7 @@ TEST_F(EngineSteps, LoseNoDownloadWhereverTheDaemonIsKilled) {
             download(1);
             downloaded = true;
             engine_->handle(client::Finished{1});
-            engine_->handle(client::Flushed{1});
+            flush(1);
             engine_->handle(client::ContentMoved{1, downloads_});
         },
         [&] {
@@ -314,8 +322,16 @@ TEST_F(EngineSteps, WaitForTheLastFlush) {
     engine_->handle(client::Finished{1});
     engine_->handle(client::Flushed{1});
     EXPECT_THAT(swarm_->calls, Not(Contains(StartsWith("move"))));
-    engine_->handle(client::Flushed{1});
+    flush(1);
     EXPECT_THAT(swarm_->calls, Contains(StartsWith("move")));
+}
+
+TEST_F(EngineSteps, DeliverNothingBeforeTheDiskHasIt) {
+    add();
+    download(1);
+    engine_->handle(client::Finished{1});
+    engine_->handle(client::Flushed{1});
+    EXPECT_FALSE(std::filesystem::exists(downloads_ / "show"));
 }
 
 TEST_F(EngineSteps, TellTheSwarmAfterADeliveryWhichFilesWereChosenMeanwhile) {
@@ -534,7 +550,7 @@ TEST_F(EngineSteps, AskForNewsLessOftenWhereThousandsHaveSome) {
     store_files(swarm_->torrents.at(1), "show");
     swarm_->torrents.at(1).files_done = {kFileBytes, kFileBytes};
     engine_->handle(client::Finished{1});
-    engine_->handle(client::Flushed{1});
+    flush(1);
     engine_->handle(client::ContentMoved{1, downloads_});
     EXPECT_EQ(engine_->view(number).state, TorrentState::kSeeding) << "that is told at once";
 }

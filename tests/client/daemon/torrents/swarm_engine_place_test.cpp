@@ -100,7 +100,7 @@ TEST_F(SwarmEnginePlaceTest, JoinsAsSoonAsOlderContentIsCopied) {
     request.manifest = manifest();
     request.reuse = good_copy();
     const TorrentNumber number = engine_.add(request).number;
-    pollfd copied{engine_.file_descriptor(), POLLIN, 0};
+    pollfd copied{engine_.file_descriptors()[0], POLLIN, 0};
     ASSERT_EQ(poll(&copied, 1, 180'000), 1);
     EXPECT_FALSE(store_.load(number)->reuse.empty());
     engine_.join_next();  // and no tick

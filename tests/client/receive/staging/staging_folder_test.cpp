@@ -81,7 +81,7 @@ TEST(StagingFolder, DeliversAFileAndKeepsItInSightOfTheSession) {
     staging.open();
     write(staging.content("file"), "content");
     EXPECT_EQ(read(staging.session_folder() / "file"), "content");
-    staging.sync();
+    staging.sync({});
     staging.deliver("file", OldContent::kRefuse);
     EXPECT_EQ(read(target / "file"), "content");
     EXPECT_EQ(read(staging.session_folder() / "file"), "content");
