@@ -16,6 +16,7 @@
 #include "common/posix/secret_file.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::client {
 namespace {
@@ -63,7 +64,10 @@ void run_root_action(const ChannelOptions& options) {
 void run_latest(const ChannelOptions& options) {
     const channel::Publication latest =
         latest_release(options.root.name, options.root.fleet, options.state, print_warning);
-    if (options.root.output) write_file_atomically(*options.root.output, latest.manifest, Overwrite::kYes);
+    if (options.root.output)
+        write_file_atomically(
+            *options.root.output, latest.manifest, Overwrite::kYes,
+            manifest::manifest_file_mode(manifest::parse_manifest(latest.manifest, "the release")));
     print_latest(latest, std::time(nullptr), options.json);
 }
 

@@ -50,9 +50,6 @@ void choose_file_rules(const PushArguments& command, push::PushOptions& options)
     if (command.delete_extra) options.extra = ExtraFiles::kDelete;
     if (command.keep_extra || command.fill) options.extra = ExtraFiles::kKeep;
     if (command.fill) options.fill = command.delete_extra ? push::Fill::kMirror : push::Fill::kAdd;
-    const mode_t mask = ::umask(0);
-    ::umask(mask);
-    for (const std::string& rules : command.chmod) options.chmod.add(rules, mask);
 }
 
 /// Refuses what scp or a shell would interpret, but a host would take literally.
@@ -111,6 +108,7 @@ std::vector<manifest::CreateOptions> choose_sources(const PushArguments& command
         if (remote) name_after_url(command, typed, create);
         create.name = manifest::choose_name(create);
         apply_tree_options(command.tree, create);
+        create.record_private = false;  // a push sends all permissions beside the manifest
         // rsync would leave it out, but here the patterns apply only below a source.
         if (command.sources.size() > 1 &&
             !manifest::PathFilter{{}, command.tree.exclude, true}.enters_folder(create.name))
@@ -298,10 +296,6 @@ void setup_push(CLI::App& app) {
     command.add_flag(
         "--keep-extra", options.keep_extra,
         "Do not delete the files that SOURCE has dropped; the hosts' own files also stay where they are");
-    add_value(command, "--chmod", options.chmod, "RULES",
-              "Change the permissions on the hosts, as in D750,F640 or a+rX,go-w; by default they are those "
-              "of SOURCE")
-        ->check(not_empty());
     command.add_flag("--checksum", options.push.checksum,
                      "Read all files, here and on the hosts, even if they seem unchanged");
     command.add_flag("--keep-old", options.push.keep_old, "Keep the replaced content as NAME.old");

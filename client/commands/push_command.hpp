@@ -14,7 +14,6 @@ struct PushCommand {
     torrentgen::TreeOptions tree;
     std::vector<std::string> hosts;
     std::string launcher;
-    std::vector<std::string> chmod;
     std::optional<bool> tls;
     bool delete_extra = false;
     bool keep_extra = false;

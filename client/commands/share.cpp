@@ -13,6 +13,7 @@
 #include "common/text/units.hpp"
 #include "manifest/each/create_each.hpp"
 #include "manifest/options/tree_options.hpp"
+#include "manifest/private_paths.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client {
@@ -52,7 +53,8 @@ void save_torrent(const fs::path& path, const std::string& bytes, bool force) {
         throw Error(ExitCode::kFileSystem, path.string(), "already exists and is a different torrent",
                     "replace it with --force, or choose another name with -o");
     }
-    write_file_atomically(path, bytes, force ? Overwrite::kYes : Overwrite::kNo);
+    write_file_atomically(path, bytes, force ? Overwrite::kYes : Overwrite::kNo,
+                          manifest::manifest_file_mode(manifest::parse_manifest(bytes, path.string())));
 }
 
 /// Stores a source from a server in the current directory, and makes that the content.

@@ -35,7 +35,6 @@ add_library(shoal_push STATIC
   relay/broadcasts.cpp
   relay/installer.cpp
   relay/relay_tree.cpp
-  source/chmod_rules.cpp
   source/origin.cpp
   source/source_content.cpp
   source/source_samples.cpp

@@ -112,6 +112,7 @@ StagingFolder& Destination::staging() {
 
 void Destination::prepare(const Manifest& manifest) {
     staging().open();
+    protect_directory(manifest, staging_->folder());
     method_.prepare(*staging_);
     require_letter_case(manifest, staging_->content(""));
 }
@@ -177,7 +178,9 @@ void Destination::note_delivered(const Manifest& manifest, const std::vector<std
     for_each_file(manifest, [&](std::uint32_t number, const FileEntry& file) {
         delivered_.push_back(record_.is_placed(number) || moved.contains(file.path));
     });
-    if (all_set(delivered_)) create_tree_entries(manifest, path());
+    if (!all_set(delivered_)) return;
+    create_tree_entries(manifest, path());
+    restrict_private(manifest, path());
 }
 
 bool Destination::resume_delivery(const Manifest& manifest) {

@@ -144,6 +144,8 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
         for (const std::string& file : adopt_access(staged, path(), plan.incoming))
             log::warning("cannot give a file its group, so its permissions are reduced",
                          {{"path", path_below(path(), file).string()}});
+        restrict_private(files, staged);
+        restrict_private(files, path(), [&](const std::string& entry) { return !plan.replaces(entry); });
     }
     if (options.sync) staging.sync(whole && plan.replaces("") ? fs::path() : path());
     ContentWatch verified(files, staged);
@@ -157,7 +159,10 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
         begin_repair(*repair, path(), staging.next_extra());
     }
     if (!whole)
-        staging.deliver_files(record_.name, paths_of(files), old, unchanged);
+        staging.deliver_files(record_.name, paths_of(files), old, unchanged, [&] {
+            restrict_private(files, staged);
+            restrict_private(files, path());
+        });
     else if (plan.replaces(""))
         staging.deliver(record_.name, old, options.durable);
     else

@@ -42,10 +42,11 @@ bool has_reflinks(const fs::path& path) {
 /// As readable as the original, as far as we may say so: a daemon that runs as another user may read that.
 void copy_access(const struct stat& from, int to) {
     constexpr auto kAsItIs = static_cast<uid_t>(-1);
-    if (::fchown(to, from.st_uid, from.st_gid) != 0)
-        static_cast<void>(::fchown(to, kAsItIs, from.st_gid) != 0);  // else it stays ours
-    constexpr mode_t kAccess = 0777;
-    if (::fchmod(to, from.st_mode & kAccess) != 0) throw file_error("a snapshot", errno);
+    const bool has_group =
+        ::fchown(to, from.st_uid, from.st_gid) == 0 || ::fchown(to, kAsItIs, from.st_gid) == 0;
+    // Another group gets only the permissions of other users.
+    const mode_t kept = has_group ? ACCESSPERMS : S_IRWXU | S_IRWXO | (from.st_mode & S_IRWXO) << 3;
+    if (::fchmod(to, from.st_mode & kept) != 0) throw file_error("a snapshot", errno);
 }
 
 /// Folders on the way to a file, with the access of the original ones.

@@ -1,5 +1,6 @@
 add_library(shoal_manifest STATIC
   ceiling.cpp
+  chmod_rules.cpp
   content_walk.cpp
   create.cpp
   create_options.cpp
@@ -16,6 +17,7 @@ add_library(shoal_manifest STATIC
   parse_info.cpp
   path_filter.cpp
   path_rules.cpp
+  private_paths.cpp
   tree.cpp
   verify.cpp)
 target_link_libraries(shoal_manifest

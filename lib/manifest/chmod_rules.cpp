@@ -1,15 +1,14 @@
-#include "client/push/source/chmod_rules.hpp"
+#include "manifest/chmod_rules.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <charconv>
 
-#include "client/receive/replacement/tree_listing.hpp"
 #include "common/base/error.hpp"
 #include "common/text/text.hpp"
 
-namespace shoal::client::push {
+namespace shoal::manifest {
 
 ChmodRules::Rule ChmodRules::parse(std::string_view text, mode_t umask) {
     const auto invalid = [whole = text](bool set_id) {
@@ -64,4 +63,4 @@ mode_t ChmodRules::apply(mode_t mode, bool is_directory) const {
     return mode;
 }
 
-}  // namespace shoal::client::push
+}  // namespace shoal::manifest

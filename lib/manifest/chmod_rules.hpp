@@ -5,7 +5,10 @@
 #include <string_view>
 #include <vector>
 
-namespace shoal::client::push {
+namespace shoal::manifest {
+
+/// The permission bits and the sticky bit. Owners are not sent, so setuid and setgid must not be either.
+inline constexpr mode_t kSentModeBits = 01777;
 
 /// The rules of --chmod, in rsync's syntax: "D750,F640" or "a+rX,go-w". A rule that names no users applies to
 /// all, apart from the bits of the umask.
@@ -29,4 +32,4 @@ class ChmodRules {
     std::vector<Rule> rules_;
 };
 
-}  // namespace shoal::client::push
+}  // namespace shoal::manifest

@@ -42,8 +42,8 @@ struct WalkedFile {
     [[nodiscard]] FileStamp stamp() const { return {size, inode, modified, changed}; }
     /// Ignores the ctime and the version, which a new hard link changes too.
     bool operator==(const WalkedFile& other) const {
-        return path == other.path && stamp().is_same_version(other.stamp()) &&
-               executable == other.executable && symlink == other.symlink;
+        return path == other.path && stamp().is_same_version(other.stamp()) && mode == other.mode &&
+               symlink == other.symlink;
     }
 };
 

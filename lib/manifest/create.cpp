@@ -17,6 +17,7 @@
 #include "manifest/manifest_writer.hpp"
 #include "manifest/parse_files.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -83,6 +84,15 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
     plan.files = lay_out(walk, options, plan.piece_size);
     if (grouped && !walk.single_file) plan.files = pad_groups(std::move(plan.files), plan.piece_size);
     plan.tree_entries = walk.tree_entries;
+    if (options.record_private) plan.private_paths = find_private_paths(options.content, walk, options.chmod);
+    if (!plan.private_paths.empty() && options.chmod.empty()) {
+        const std::string& first = plan.private_paths.begin()->first;
+        const std::size_t more = plan.private_paths.size() - 1;
+        plan.warnings.push_back(fmt::format(
+            "{}{} will be private on the hosts, as here: use --chmod a+rX if other users must read {}",
+            printable(first.empty() ? plan.name : first),
+            more == 0 ? "" : " and " + count_of(more, "more path"), more == 0 ? "it" : "them"));
+    }
     LeftOut modes("executable bit", "left out, see --executable");
     for (const WalkedFile& file : walk.files)
         if (file.executable && !options.executable) modes.add(file.path);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "manifest/chmod_rules.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/manifest.hpp"
 
@@ -58,6 +59,8 @@ struct CreateOptions {
     EmptyContent empty = EmptyContent::kRefuse;
     /// The content is not walked again after hashing, so that a file which appears meanwhile is no error.
     bool listed_only = false;
+    bool record_private = true;  ///< see PrivatePaths
+    ChmodRules chmod;            ///< applies to the permissions of the content before they are recorded
 };
 
 struct CreateProgress {
@@ -94,6 +97,7 @@ struct CreatePlan {
     std::uint64_t pad_size = 0;    ///< bytes of padding (hybrid)
     std::vector<FileEntry> files;  ///< with padding, in content order
     std::vector<TreeEntry> tree_entries;
+    PrivatePaths private_paths;
     std::vector<std::string> warnings;
 };
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -38,6 +39,13 @@ struct TreeEntry {
 /// The key in the info dictionary that lists the tree entries. It is absent if there are none.
 inline constexpr std::string_view kTreeKey = "shoal tree";
 
+/// Who may read a file or directory.
+enum class Readers : std::uint8_t { kOwner, kGroup, kAll };
+
+/// The files and directories that not all users may read, by their path below the root; the root and a single
+/// file are "". A directory's entry covers everything below it.
+using PrivatePaths = std::map<std::string, Readers, std::less<>>;
+
 struct Manifest {
     std::string name;          ///< of the file or folder that a download creates
     bool single_file = false;  ///< `name` is the file itself
@@ -48,6 +56,7 @@ struct Manifest {
     std::uint64_t total_size = 0;  ///< bytes of content, padding left out
     std::vector<FileEntry> files;
     std::vector<TreeEntry> tree_entries;
+    PrivatePaths private_paths;
     std::vector<std::vector<std::string>> trackers;  ///< tiers (BEP 12)
     std::vector<std::string> web_seeds;              ///< BEP 19
     std::vector<std::string> dht_nodes;              ///< "HOST:PORT" (BEP 5)

@@ -14,6 +14,7 @@
 #include "common/text/bencode_writer.hpp"
 #include "hashing/merkle.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -143,6 +144,19 @@ void write_tree_entries(BencodeWriter& out, const std::vector<TreeEntry>& entrie
     out.end();
 }
 
+void write_private_paths(BencodeWriter& out, const PrivatePaths& paths) {
+    if (paths.empty()) return;
+    out.key(kPrivateKey);
+    out.begin_dict();
+    for (const Readers readers : {Readers::kGroup, Readers::kOwner}) {
+        std::vector<std::string> listed;
+        for (const auto& [path, own] : paths)
+            if (own == readers) listed.push_back(path);
+        write_strings(out, readers_name(readers), listed);
+    }
+    out.end();
+}
+
 void write_info(BencodeWriter& out, const CreateOptions& options, const CreatePlan& plan,
                 const hashing::PieceHashes& hashes, const Trees& trees) {
     const bool v1 = plan.format != Format::kV2;
@@ -161,6 +175,7 @@ void write_info(BencodeWriter& out, const CreateOptions& options, const CreatePl
                                              hashes.sha1.size() * sizeof(hashing::Sha1Digest)));
     }
     if (options.is_private) out.entry("private", 1);
+    write_private_paths(out, plan.private_paths);
     write_tree_entries(out, plan.tree_entries);
     write_strings(out, "similar", options.similar);
     if (!options.source.empty()) out.entry("source", options.source);

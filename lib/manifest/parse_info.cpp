@@ -15,6 +15,7 @@
 #include "manifest/decode.hpp"
 #include "manifest/parse_files.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::manifest {
 namespace {
@@ -121,6 +122,21 @@ void parse_bep38(const StrictDict& info, Manifest& manifest) {
     }
 }
 
+/// The paths are only compared with those of the tree, so they need not be safe.
+PrivatePaths parse_private_paths(const lt::bdecode_node& node, std::string_view source_name) {
+    PrivatePaths paths;
+    for (const Readers readers : {Readers::kOwner, Readers::kGroup}) {
+        const lt::bdecode_node list = StrictDict(node, source_name).list(readers_name(readers));
+        for (int i = 0; list && i < list.list_size(); ++i) {
+            const lt::bdecode_node path = list.list_at(i);
+            if (path.type() != lt::bdecode_node::string_t)
+                throw bad_torrent(source_name, "a private path is not a string");
+            paths.emplace(text_of(path), readers);
+        }
+    }
+    return paths;
+}
+
 }  // namespace
 
 ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source_name, EmptyContent empty) {
@@ -216,6 +232,8 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
             throw bad_torrent(source_name, "a single file cannot have empty directories or symbolic links");
         manifest.tree_entries = parse_tree_entries(entries, files.files, source_name);
     }
+    if (const lt::bdecode_node paths = info.dict(kPrivateKey))
+        manifest.private_paths = parse_private_paths(paths, source_name);
     manifest.files = std::move(files.files);
     out.roots = std::move(files.roots);
     return out;

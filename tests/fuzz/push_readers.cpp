@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "client/push/protocol/protocol.hpp"
-#include "client/push/source/chmod_rules.hpp"
 #include "client/receive/replacement/file_set.hpp"
 #include "client/receive/replacement/tree_listing.hpp"
+#include "manifest/chmod_rules.hpp"
 #include "tests/fuzz/reader.hpp"
 
 namespace shoal::fuzz {
@@ -127,7 +127,7 @@ bool read_push_attributes(std::string_view bytes) {
 }
 
 bool read_chmod_rules(std::string_view text) {
-    push::ChmodRules rules;
+    manifest::ChmodRules rules;
     if (!takes([&] { rules.add(text, 022); })) return false;
     const bool only_removes = text.find_first_of("+=01234567") == std::string_view::npos;
     const bool single = text.find(',') == std::string_view::npos;

@@ -21,6 +21,7 @@
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/options/tree_options.hpp"
+#include "manifest/private_paths.hpp"
 #include "sources/content_source.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
@@ -183,7 +184,8 @@ void run_create(CreateOptions options) {
     progress.clear();
     if (!options.json) print_warnings(created.warnings);
     if (options.output == "-") return write_to_stdout(created.bytes);
-    write_file_atomically(options.output, created.bytes, options.force ? Overwrite::kYes : Overwrite::kNo);
+    write_file_atomically(options.output, created.bytes, options.force ? Overwrite::kYes : Overwrite::kNo,
+                          manifest::manifest_file_mode(created.parsed));
     print_created(created, options.output, options.json);
 }
 

@@ -15,6 +15,7 @@
 #include "common/posix/file_io.hpp"
 #include "common/text/dump_json.hpp"
 #include "manifest/manifest.hpp"
+#include "manifest/private_paths.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
@@ -122,7 +123,8 @@ void run_edit(const EditOptions& options) {
     if (!options.dry_run) {
         const bool in_place = output == options.torrent;
         if (!in_place && !options.force && std::filesystem::exists(output)) throw replaceable_error(output);
-        write_file_atomically(output, edited, in_place || options.force ? Overwrite::kYes : Overwrite::kNo);
+        write_file_atomically(output, edited, in_place || options.force ? Overwrite::kYes : Overwrite::kNo,
+                              manifest::manifest_file_mode(after));
     }
     if (options.json) {
         const json out = {{"before", to_json(describe(before))},

@@ -20,6 +20,7 @@
 #include "manifest/lint.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/options.hpp"
 #include "torrentgen/commands/output.hpp"
@@ -73,6 +74,8 @@ json to_json(const manifest::Manifest& manifest) {
         else
             out["links"].push_back({{"path", entry.path}, {"text", entry.link}});
     }
+    for (const auto& [path, readers] : manifest.private_paths)
+        out["private_paths"].push_back({{"path", path}, {"readers", manifest::readers_name(readers)}});
     if (!manifest.similar.empty()) out["similar"] = manifest.similar;
     if (!manifest.collections.empty()) out["collections"] = manifest.collections;
     return out;
@@ -127,6 +130,9 @@ void print_human(const manifest::Manifest& manifest) {
     print_field("pieces",
                 fmt::format("{} of {}", manifest.piece_count, format_exact_size(manifest.piece_size)));
     print_field("format", format_name(format_of(manifest)));
+    for (const auto& [path, readers] : manifest.private_paths)
+        print_field("readers", fmt::format("{} only: {}", manifest::readers_name(readers),
+                                           printable(path.empty() ? manifest.name : path)));
     if (manifest.is_private) print_field("private", "yes: no DHT, no peer exchange");
     for (std::size_t tier = 0; tier < manifest.trackers.size(); ++tier) {
         for (const std::string& url : manifest.trackers[tier]) {

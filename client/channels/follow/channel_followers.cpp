@@ -17,6 +17,7 @@
 #include "client/receive/staging/finish_tree.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/posix/current_umask.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "manifest/manifest.hpp"
 
@@ -450,6 +451,7 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
         if (!difference().empty()) {
             delete_all(to);
             client::require_space_for_copy(facts, to);
+            client::protect_directory(facts, to.parent_path());
             client::copy_content(facts, from, to, go_on);
             if (const std::string differs = difference(); !differs.empty())
                 throw Error(ExitCode::kMismatch, from.string(), differs,
@@ -460,6 +462,9 @@ void ChannelFollowers::copy(const Follower& follower, const std::string& manifes
              manifest::compare_tree(facts, to, manifest::Match::kTree))
             if (other.state != manifest::FileState::kWrongMode) delete_all(to / other.path);
         client::finish_tree(facts, to, manifest::Match::kExact);
+        if (!facts.private_paths.empty())
+            fs::permissions(to.parent_path(), fs::perms::all & ~static_cast<fs::perms>(current_umask()),
+                            fs::perm_options::add);
         folders.make_read_only(release);
         flush_written(to.parent_path());
     });

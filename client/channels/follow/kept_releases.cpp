@@ -335,6 +335,8 @@ void KeptReleases::keep_partial(const LocalRelease& release) {
     if (!client::is_there(staged)) return;
     drop_partial();
     std::error_code lost;  // then the data is downloaded again
+    // It leaves the staging directory, which has protected its private files.
+    fs::permissions(staged, fs::perms::group_all | fs::perms::others_all, fs::perm_options::remove, lost);
     fs::rename(staged, folders_.path(client::kPartialRelease), lost);
 }
 

@@ -18,8 +18,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr mode_t kFolderMode = 0755;
-
 /// A StagingFolder, where the content is being mended: no part of it.
 bool is_hidden(const fs::path& name) {
     return manifest::is_working_directory(name.native());
@@ -48,7 +46,9 @@ std::optional<bool> shares_first_file(const fs::path& tree, const fs::path& cont
 }  // namespace
 
 void make_linked_tree(const fs::path& content, const fs::path& tree) {
-    if (::mkdir(tree.c_str(), kFolderMode) != 0) throw file_error(tree.string(), errno);
+    struct stat original {};
+    if (::stat(content.c_str(), &original) != 0) throw file_error(content.string(), errno);
+    if (::mkdir(tree.c_str(), S_IRWXU) != 0) throw file_error(tree.string(), errno);
     std::error_code error;
     for (fs::directory_iterator entry(content, error), end; !error && entry != end; entry.increment(error)) {
         const fs::path& from = entry->path();
@@ -66,7 +66,7 @@ void make_linked_tree(const fs::path& content, const fs::path& tree) {
     }
     if (error) throw file_error(content.string(), error.value());
     constexpr mode_t kReadOnly = 0555;
-    if (::chmod(tree.c_str(), kReadOnly) != 0) throw file_error(tree.string(), errno);
+    if (::chmod(tree.c_str(), original.st_mode & kReadOnly) != 0) throw file_error(tree.string(), errno);
     sync_folder(tree);
 }
 

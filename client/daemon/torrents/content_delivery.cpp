@@ -32,7 +32,10 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
             whole.push_back(looking || (number < done.size() && done[number] == file.size));
         });
         const bool more_staged = torrent.destination.stage_missing_files(*facts, whole);
-        if (torrent.record.awaits_files()) parts_.staging.open(torrent);
+        if (torrent.record.awaits_files()) {
+            parts_.staging.open(torrent);
+            torrent.destination.prepare(*facts);
+        }
         // Before anything of them is written: a daemon that is killed must know that they are not complete.
         parts_.saver.write(torrent);
         if (more_staged)

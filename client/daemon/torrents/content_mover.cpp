@@ -61,6 +61,8 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (torrent.destination.has_staging()) {
         relocating.staging = std::make_unique<client::StagingFolder>(folder, torrent.record.hash);
         relocating.staging->open();
+        if (const auto facts = facts_of(parts_.store, torrent))
+            client::protect_directory(*facts, relocating.staging->folder());
     }
     const fs::path target =
         torrent.record.is_staged() ? relocating.staging->session_folder() : fs::path(folder);

@@ -10,7 +10,6 @@
 
 #include "client/push/launch/launcher.hpp"
 #include "client/push/protocol/protocol.hpp"
-#include "client/push/source/chmod_rules.hpp"
 #include "common/text/printable.hpp"
 #include "manifest/create.hpp"
 
@@ -56,7 +55,6 @@ struct PushOptions {
     std::chrono::milliseconds timeout = std::chrono::minutes(1);
     ExtraFiles extra = ExtraFiles::kMove;
     Fill fill = Fill::kNo;  ///< any other goes with ExtraFiles::kKeep, for which 0.2.0 is refused
-    ChmodRules chmod;
     bool dry_run = false;
     bool keep_old = false;
     bool sync = true;

@@ -32,7 +32,7 @@ ReplacementRules replacement_rules(const PushOptions& options) {
     for (std::string& path : selection.only) path = (fs::path(path) / "").lexically_normal().parent_path();
     return {std::move(selection),
             options.fill == Fill::kMirror ? ExtraFiles::kDelete : options.extra,
-            !options.chmod.empty(),
+            !options.create.chmod.empty(),
             options.fill != Fill::kNo,
             options.fill == Fill::kNamedFiles,
             options.checksum};
@@ -58,7 +58,7 @@ TreeListing read_attributes(const PushOptions& options, const manifest::Manifest
             entry.mode = status.st_mode;
             entry.modified_ns = nanoseconds_of(status.st_mtim);
         }
-        entry.mode = options.chmod.apply(entry.mode & kSentModeBits, entry.type == S_IFDIR);
+        entry.mode = options.create.chmod.apply(entry.mode & kSentModeBits, entry.type == S_IFDIR);
     }
     if (options.fill == Fill::kAdd || options.fill == Fill::kMirror) restrict_like_root(listing);
     if (options.fill != Fill::kNo) listing.at("").mode = ACCESSPERMS;  // it is not set, and hides nothing

@@ -9,12 +9,12 @@
 #include <string_view>
 
 #include "client/receive/update/directories.hpp"
+#include "manifest/chmod_rules.hpp"
 #include "manifest/manifest.hpp"
 
 namespace shoal::client {
 
-/// The permission bits and the sticky bit. Owners are not sent, so setuid and setgid must not be either.
-inline constexpr mode_t kSentModeBits = 01777;
+using manifest::kSentModeBits;
 
 struct ListedEntry {
     mode_t type = 0;  ///< S_IFREG, S_IFDIR or S_IFLNK

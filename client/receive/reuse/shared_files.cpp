@@ -14,6 +14,7 @@
 #include "client/content/hard_links.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::client {
 namespace {
@@ -24,6 +25,7 @@ namespace fs = std::filesystem;
 struct PlacedFile {
     manifest::FileEntry entry;
     std::string on_disk;
+    manifest::Readers readers = manifest::Readers::kAll;
     std::size_t first_piece = 0;
     std::size_t end_piece = 0;
     std::string signature;  ///< equal signatures mean equal bytes; empty for an empty file
@@ -40,6 +42,7 @@ std::vector<PlacedFile> place_files(const std::string& bytes, const manifest::Ma
         if (entry.pad || !entry.symlink.empty()) continue;
         PlacedFile& file = files.emplace_back();
         file.entry = entry;
+        file.readers = manifest::readers_of(manifest.private_paths, entry.path);
         file.on_disk = file_path_text(manifest, entry, root);
         if (entry.size == 0 || hashes.empty()) continue;
         file.first_piece = begin / manifest.piece_size;
@@ -97,7 +100,7 @@ class FilePairs {
 /// Both names of a hard link have one mode, and a release's files are read-only.
 bool has_final_mode(const PlacedFile& older, const PlacedFile& file) {
     struct stat info {};
-    return ::lstat(older.on_disk.c_str(), &info) == 0 &&
+    return older.readers == file.readers && ::lstat(older.on_disk.c_str(), &info) == 0 &&
            (info.st_mode & (S_IWUSR | S_IWGRP | S_IWOTH)) == 0 &&
            ((info.st_mode & S_IXUSR) != 0) == file.entry.executable;
 }

@@ -12,12 +12,15 @@
 #include <vector>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/private_directory.hpp"
 #include "client/receive/staging/link_check.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/empty_folders.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::client {
 namespace {
@@ -83,6 +86,7 @@ void finish_tree(const manifest::Manifest& manifest, const fs::path& root, manif
         if (file.executable) set_executable(file_path(manifest, file, root), true);
     }
     create_tree_entries(manifest, root);
+    restrict_private(manifest, root);
     // A file is rarely executable by mistake, and an exact comparison shows that.
     if (match == manifest::Match::kExact && tree_difference(manifest, root, match).empty()) return;
     for (const manifest::FileEntry& file : manifest.files)
@@ -90,6 +94,34 @@ void finish_tree(const manifest::Manifest& manifest, const fs::path& root, manif
     if (const std::string differs = tree_difference(manifest, root, match); !differs.empty())
         throw Error(ExitCode::kMismatch, root.string(), "does not match the manifest: " + differs,
                     "check that no other program changes this directory");
+}
+
+void restrict_private(const manifest::Manifest& manifest, const fs::path& root,
+                      const std::function<bool(const std::string&)>& selects) {
+    if (manifest.private_paths.empty()) return;
+    const auto restrict = [&](const std::string& path) {
+        const mode_t denied = manifest::denied_bits(manifest::readers_of(manifest.private_paths, path));
+        if (denied == 0 || (selects && !selects(path))) return;
+        const fs::path entry = path_below(root, path);
+        const auto status = link_status(entry);
+        if (status && !S_ISLNK(status->st_mode) && (status->st_mode & denied) != 0)
+            change_mode(entry, status->st_mode & ALLPERMS & ~denied);
+    };
+    restrict("");
+    if (manifest.single_file) return;
+    for (const std::string_view directory : manifest::directories_of(manifest.files, manifest.tree_entries))
+        restrict(std::string(directory));
+    for (const manifest::FileEntry& file : manifest.files)
+        if (!file.pad) restrict(file.path);
+}
+
+void protect_directory(const manifest::Manifest& manifest, const fs::path& directory) {
+    if (manifest.private_paths.empty()) return;
+    make_private_directory(directory);
+    if (const auto status = link_status(directory); status && (status->st_mode & (S_IXGRP | S_IXOTH)) != 0)
+        throw Error(ExitCode::kFileSystem, (directory.parent_path() / manifest.name).string(),
+                    "is private, but this file system does not store permissions",
+                    "choose another directory, or have it sent with --chmod a+rX");
 }
 
 Error changed_during_delivery(const std::string& path) {
@@ -120,6 +152,7 @@ void remove_tree_entries(const manifest::Manifest& manifest, const fs::path& roo
 
 void move_tree_entries(const manifest::Manifest& manifest, const fs::path& from, const fs::path& to) {
     create_tree_entries(manifest, to);
+    restrict_private(manifest, to);
     remove_tree_entries(manifest, from);
 }
 

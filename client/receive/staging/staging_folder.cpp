@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <fstream>
 #include <mutex>
+#include <set>
 #include <sstream>
 #include <system_error>
 #include <thread>
@@ -233,28 +234,36 @@ void StagingFolder::finish_update(const std::string& name, OldContent old) {
 }
 
 void StagingFolder::deliver_files(const std::string& name, const std::vector<std::string>& files,
-                                  OldContent old, const UnchangedFiles& unchanged) {
+                                  OldContent old, const UnchangedFiles& unchanged,
+                                  const std::function<void()>& before_renames) {
     const fs::path from = content(name);
     const fs::path to = target_ / name;
     UpdatePlan::Paths staying;
     for (const std::string& file : files)
         if (unchanged.contains(file) && can_stay(from, to, file, unchanged)) staying.insert(file);
-    note_delivery(name, files, old, Durable::kNow, staying);
-    if (is_folder(to)) {
+    const bool one_by_one = is_folder(to);
+    if (one_by_one) {
         for (const std::string& file : files) {
-            if (staying.contains(file)) continue;
             make_folders_below(to, fs::path(file).parent_path());
-            adopt_access(from, to, {file});
-            rename_into_place(from / file, to / file, old);
+            if (!staying.contains(file)) adopt_access(from, to, {file});
         }
+        if (before_renames) before_renames();
+    }
+    note_delivery(name, files, old, Durable::kNow, staying);
+    if (one_by_one) {
+        for (const std::string& file : files)
+            if (!staying.contains(file)) rename_into_place(from / file, to / file, old);
     } else {
         rename_into_place(from, to, old);
     }
     // What is left is empty folders, or what was replaced.
     delete_recursively(from);
     if (const int reason = serve_from(name, name)) throw file_error(from.string(), reason);
-    require_stored_renames(to);
-    require_stored_renames(target_);
+    std::set<fs::path> directories{target_};
+    for (const std::string& file : files)
+        for (fs::path above = (to / file).parent_path(); directories.insert(above).second;)
+            above = above.parent_path();
+    for (const fs::path& directory : directories) require_stored_renames(directory);
 }
 
 int StagingFolder::serve_from(const std::string& name, const std::string& final_name) const {
@@ -382,7 +391,6 @@ StagingFolder::Delivery StagingFolder::finish_files(const std::string& name, con
             if (!delivered(file)) {
                 if (file.first == 0 || inode_of(from) != file.first) return Delivery::kBegun;
                 make_folders_below(to, fs::path(file.second).parent_path());
-                adopt_access(link, to, {file.second});
                 rename_into_place(from, place, note.old);
             } else if (note.old == OldContent::kKeep) {
                 for (const fs::path& replaced : {from, folder_ / kReplaced})

@@ -111,9 +111,11 @@ class StagingFolder {
     /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
     /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
     /// throws Error (kFileSystem) also where a link in it would lead them elsewhere.
-    /// @param unchanged  existing files that need not be replaced
+    /// @param unchanged       existing files that need not be replaced
+    /// @param before_renames  is called for an existing NAME, once that has the directories of all files
     void deliver_files(const std::string& name, const std::vector<std::string>& files, OldContent old,
-                       const UnchangedFiles& unchanged = {});
+                       const UnchangedFiles& unchanged = {},
+                       const std::function<void()>& before_renames = nullptr);
     /// Lets the session find content/NAME after it has moved to TARGET/`final_name`. Returns 0 or errno.
     [[nodiscard]] int serve_from(const std::string& name, const std::string& final_name) const;
     /// After a delivery whose process was killed: moves what the session keeps beside NAME into the target,

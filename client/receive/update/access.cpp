@@ -7,7 +7,6 @@
 
 #include <array>
 #include <cerrno>
-#include <fstream>
 #include <map>
 #include <optional>
 #include <random>
@@ -15,6 +14,7 @@
 
 #include "client/content/private_directory.hpp"
 #include "client/receive/update/directories.hpp"
+#include "common/posix/current_umask.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/text.hpp"
 
@@ -73,17 +73,6 @@ void set_mode(const fs::path& path, mode_t mode, bool has_group) {
     const mode_t wanted = (has_group ? mode : without_group(mode)) & ALLPERMS;
     const struct stat now = status_of_staged(path);
     if (!S_ISLNK(now.st_mode) && (now.st_mode & ALLPERMS) != wanted) change_mode(path, wanted);
-}
-
-/// Prefers /proc, because umask(2) can read it only by changing it for all threads.
-mode_t current_umask() {
-    std::ifstream status("/proc/self/status");
-    mode_t mask = 0;
-    for (std::string word; status >> word && word != "Umask:";) continue;
-    if (status >> std::oct >> mask) return mask;
-    mask = ::umask(S_IRWXG | S_IRWXO);  // a file that another thread creates meanwhile is private
-    ::umask(mask);
-    return mask;
 }
 
 /// What a directory passes on to the entries that are created in it.

@@ -198,7 +198,7 @@ OpenFiles::File Storage::open(lt::file_index_t file, bool for_writing, lt::stora
 
 OpenFiles::File Storage::open_parts(lt::file_index_t file, bool for_writing, lt::storage_error& error) {
     if (OpenFiles::File known = open_files_.find(this, kPartsIndex, for_writing)) return known;
-    OpenFiles::File opened = for_writing ? create(kPartsIndex, parts_path(), files_.total_size(), 0666)
+    OpenFiles::File opened = for_writing ? create(kPartsIndex, parts_path(), files_.total_size(), 0600)
                                          : open_files_.open(this, kPartsIndex, parts_path());
     if (!opened) fail(error, errno, file, lt::operation_t::file_open);
     return opened;

@@ -10,6 +10,7 @@
 #include "common/base/digest.hpp"
 #include "manifest/content_walk.hpp"
 #include "manifest/path_rules.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::each {
 namespace {
@@ -106,6 +107,10 @@ class Finder {
                                file.executable);
             if (!file.symlink.empty()) all += fmt::format("-> {}\n", file.symlink);
         }
+        std::string readers;
+        for (const auto& [path, who] : manifest::find_private_paths(blob.path, walk, options_.chmod))
+            readers += fmt::format("-{}-{}", manifest::readers_name(who), path);
+        blob.is_private = !readers.empty();
         for (const manifest::TreeEntry& one : walk.tree_entries)
             all += fmt::format("{} => {}\n", one.path, one.link);
         if (walk.single_file) {
@@ -114,6 +119,7 @@ class Finder {
             all = fmt::format("{}-{}-{}{}", blob.size, blob.modified, walk.files.front().inode,
                               blob.executable && options_.executable ? "-x" : "");
         }
+        all += readers;
         if (newest < now_ - kClockStep) blob.stamp = walk.single_file ? all : sha1_hex(all);
         if (inspect_) inspect_(std::move(walk));
         return true;

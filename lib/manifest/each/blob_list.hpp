@@ -16,6 +16,7 @@ struct Blob {
     std::string path;
     bool single_file = false;
     bool executable = false;    ///< of a single file
+    bool is_private = false;    ///< not all users may read all of it
     bool whole = false;         ///< a folder whose own name is included: `include` leaves nothing in it out
     std::uint64_t size = 0;     ///< bytes
     std::int64_t modified = 0;  ///< of a single file: nanoseconds since 1970

@@ -16,6 +16,7 @@
 #include "manifest/create.hpp"
 #include "manifest/each/collect_results.hpp"
 #include "manifest/manifest.hpp"
+#include "manifest/private_paths.hpp"
 
 namespace shoal::each {
 namespace {
@@ -60,7 +61,7 @@ std::optional<Error> read_whole(const Blob& blob, std::byte* out) {
 }  // namespace
 
 bool BlobMaker::is_small(const Blob& blob) const {
-    return blob.single_file && !blob.trouble && !blob.executable &&
+    return blob.single_file && !blob.trouble && !blob.executable && !blob.is_private &&
            options_.create.format == manifest::Format::kV1 &&
            blob.size <= manifest::choose_piece_size(options_.create);
 }
@@ -113,7 +114,8 @@ void BlobMaker::put(const Blob& blob, manifest::CreatedManifest created, Finishe
         if (same) return;
         if (!options_.force && !is_ours_(name)) throw replaceable_error(out.result.manifest);
     }
-    out.staged = folder_.stage(name, created.bytes, out.result.outcome == Outcome::kReplaced);
+    out.staged = folder_.stage(name, created.bytes, out.result.outcome == Outcome::kReplaced,
+                               manifest::manifest_file_mode(created.parsed));
 }
 
 const std::vector<SmallFiles::Hashed>& SmallFiles::hash(std::span<const Blob> files) {

@@ -61,22 +61,22 @@ std::optional<FileStamp> ManifestFolder::look(const std::string& name) const {
     return FileStamp::of(status).size_and_time();
 }
 
-int ManifestFolder::make_file(const std::string& temporary) const {
+int ManifestFolder::make_file(const std::string& temporary, mode_t mode) const {
     constexpr int kNew = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC;
-    const int file = ::openat(hidden_.descriptor(), temporary.c_str(), kNew, 0666);
+    const int file = ::openat(hidden_.descriptor(), temporary.c_str(), kNew, mode);
     if (file >= 0 || errno != ENOENT) return file;
     const std::string folder = temporary.substr(0, temporary.find('/'));
     if (::mkdirat(hidden_.descriptor(), folder.c_str(), 0777) != 0 && errno != EEXIST) return -1;
-    return ::openat(hidden_.descriptor(), temporary.c_str(), kNew, 0666);
+    return ::openat(hidden_.descriptor(), temporary.c_str(), kNew, mode);
 }
 
-Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bool replace) {
+Staged ManifestFolder::stage(const std::string& name, std::string_view bytes, bool replace, mode_t mode) {
     Staged staged;
     staged.name = name;
     staged.replace = replace;
     const unsigned number = next_.fetch_add(1, std::memory_order_relaxed);
     staged.temporary = fmt::format("new-{}/{}", number % kWaitingFolders, number);
-    FileDescriptor file(make_file(staged.temporary));
+    FileDescriptor file(make_file(staged.temporary, mode));
     if (file.get() < 0) throw file_error(path_of(name), errno);
     int error = write_all(file.get(), bytes);
     struct stat status {};

@@ -48,7 +48,7 @@ class ManifestFolder {
     [[nodiscard]] bool was_empty() const { return was_empty_; }
 
     /// Any number of threads at once. Throws Error (kFileSystem).
-    Staged stage(const std::string& name, std::string_view bytes, bool replace);
+    Staged stage(const std::string& name, std::string_view bytes, bool replace, mode_t mode = 0666);
     /// Has the disk take them all, then gives them their names.
     void deliver(std::vector<Staged>& manifests) const;
 
@@ -65,7 +65,7 @@ class ManifestFolder {
     void remove_waiting() const;
     [[nodiscard]] std::filesystem::path note_path(unsigned number) const;
     /// @return its descriptor, or -1 with errno
-    [[nodiscard]] int make_file(const std::string& temporary) const;
+    [[nodiscard]] int make_file(const std::string& temporary, mode_t mode) const;
     /// @return 0 or errno
     [[nodiscard]] int give_name(const Staged& manifest) const;
     void flush(const std::vector<Staged>& manifests) const;

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "common/cli/choice.hpp"
+#include "common/cli/options.hpp"
+#include "common/posix/current_umask.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/text_file.hpp"
 #include "common/text/text.hpp"
@@ -73,6 +75,13 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
                "Exclude names that start with a dot");
     add_switch("executable", options.executable, "Record which files are executable (BEP 47)",
                "Do not record which files are executable");
+    command
+        .add_option("--chmod", options.chmod,
+                    "Change the permissions that the hosts get, as in a+rX or D750,F640; by default, what is "
+                    "private here is private there")
+        ->type_name("RULES")
+        ->check(not_empty())
+        ->allow_extra_args(false);
     add_choice<Symlinks>(command, "--symlinks", options.symlinks,
                          {{"skip", Symlinks::kSkip},
                           {"follow", Symlinks::kFollow},
@@ -91,6 +100,7 @@ void apply_tree_options(const TreeOptions& options, manifest::CreateOptions& cre
     create.include = relative_to_source(options.include, create.content);
     create.exclude = relative_to_source(options.exclude, create.content);
     create.warn_unmatched = true;
+    for (const std::string& rules : options.chmod) create.chmod.add(rules, current_umask());
     if (!options.from_list.empty()) create.only = read_list(options.from_list, create.content);
 }
 

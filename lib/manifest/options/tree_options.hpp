@@ -30,6 +30,7 @@ struct TreeOptions {
     std::vector<std::string> include;
     std::vector<std::string> exclude;
     std::string from_list;
+    std::vector<std::string> chmod;
 };
 
 void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default = false);
