@@ -65,8 +65,22 @@ TEST(CreateManifest, GivesTheSameBytesForTheSameContentElsewhere) {
     const std::string first = create_manifest(options, {}).bytes;
     options.content = make_tree(two);
     options.threads = 1;
-    std::filesystem::permissions(options.content / "b", std::filesystem::perms::owner_all);
+    std::filesystem::permissions(options.content / "b", std::filesystem::perms::owner_all,
+                                 std::filesystem::perm_options::add);
     EXPECT_EQ(create_manifest(options, {}).bytes, first);
+}
+
+TEST(CreateManifest, RecordsOnlyThePrivatePathsThatNoDirectoryCovers) {
+    TemporaryFolder folder;
+    CreateOptions options;
+    options.content = make_tree(folder);
+    for (const auto& [path, mode] : {std::pair{"a", 0750}, {"a/z", 0640}, {"a/sub", 0711}, {"b", 0604}})
+        std::filesystem::permissions(options.content / path, static_cast<std::filesystem::perms>(mode));
+    for (const Format format : {Format::kV1, Format::kHybrid, Format::kV2}) {
+        options.format = format;
+        EXPECT_EQ(parse_manifest(create_manifest(options, {}).bytes, "test").private_paths,
+                  (PrivatePaths{{"a", Readers::kGroup}, {"a/sub", Readers::kOwner}, {"b", Readers::kOwner}}));
+    }
 }
 
 TEST(CreateManifest, UsesTheDefaultPieceSizeOfTheFormat) {

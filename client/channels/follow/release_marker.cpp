@@ -75,7 +75,7 @@ void write_marker(const fs::path& channel_folder, const channel::Root& root, con
     const std::string text = dump_json_exactly(marker) + "\n";
     const fs::path path = marker_path(channel_folder, release.folder);
     remove_marker(channel_folder, release.folder);
-    FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+    FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
     const ssize_t written = file.get() < 0 ? -1 : ::write(file.get(), text.data(), text.size());
     if (written != static_cast<ssize_t>(text.size()))
         throw file_error(path.string(), written < 0 ? errno : ENOSPC);

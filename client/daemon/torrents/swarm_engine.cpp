@@ -71,6 +71,19 @@ void SwarmEngine::resume_releases() {
     }
 }
 
+void SwarmEngine::take_flushes() {
+    for (const client::FileJobs::Ended& flush : parts_.flushes.take()) {
+        Torrent* const torrent = parts_.torrents.find(flush.id);
+        if (torrent == nullptr || !torrent->is<Flushing>()) continue;
+        parts_.outcomes.guarded(*torrent, [&] {
+            if (!flush.failure) return torrent->request_flush();
+            starter_.forget_pieces(*torrent);
+            parts_.traffic.update(*torrent);
+            std::rethrow_exception(flush.failure);
+        });
+    }
+}
+
 bool SwarmEngine::join_next() {
     for (const client::FileJobs::Ended& job : starter_.jobs().take()) {
         Torrent* const torrent = parts_.torrents.find(job.id);
@@ -83,16 +96,7 @@ bool SwarmEngine::join_next() {
             torrent->request_flush();
         });
     }
-    for (const client::FileJobs::Ended& flush : parts_.flushes.take()) {
-        Torrent* const torrent = parts_.torrents.find(flush.id);
-        if (torrent == nullptr || !torrent->is<Flushing>()) continue;
-        parts_.outcomes.guarded(*torrent, [&] {
-            if (!flush.failure) return torrent->request_flush();
-            starter_.forget_pieces(*torrent);
-            parts_.traffic.update(*torrent);
-            std::rethrow_exception(flush.failure);
-        });
-    }
+    take_flushes();
     starter_.poll_checks();
     return starter_.join_waiting();
 }

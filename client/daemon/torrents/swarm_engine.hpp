@@ -34,6 +34,8 @@ class SwarmEngine : public Engine {
     /// copied.
     /// @return whether more could at once
     bool join_next();
+    /// A part of that: continues the deliveries whose content has reached the disk.
+    void take_flushes();
     /// Readable when join_next() has something to do that no event tells of.
     [[nodiscard]] std::array<int, 2> file_descriptors() {
         return {starter_.jobs().file_descriptor(), parts_.flushes.file_descriptor()};

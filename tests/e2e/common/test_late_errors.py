@@ -58,7 +58,7 @@ class Get(ClientTest):
         """Returns an unfinished download that has verified a lost piece."""
         self.torrent = self.make_torrent(self.content, *PIECES)
         seed = self.withholding_seed(self.torrent, self.content, pieces=2)
-        self.disk.lose(names="*.bin")
+        self.disk.lose(names="*.bin", at_fsync=False)
         get = self.start(*self.get_args(self.torrent, self.target, "--peer", seed.address, "--seed-for", "0s"))
         wait_until(lambda: list(self.disk.stored.glob(".shoal-*/resume")), "a piece is recorded")
         return get
@@ -221,7 +221,7 @@ class Daemon(DaemonTest):
         """Leaves the files open, and returns a seed that withholds the other pieces."""
         self.origin.stop()
         seed = self.withholding_seed(self.manifest, self.content, pieces=2)
-        self.disk.lose(names="*.bin")
+        self.disk.lose(names="*.bin", at_fsync=False)
         self.add()
         self.save_pieces(self.running)
         self.disk.heal()

@@ -1,8 +1,12 @@
 """What `shoal fleet join` and `shoal unfollow` of earlier releases left on a host, and a publisher's `.sample`. See released/README.md."""
 
+import json
+
 from host_fixtures import JOINED_DIRECTORY, UNFOLLOWED_CONTENT, join
 from publisher_fixtures import publish_weights
 from released_support import FLEET, ROOT, read, rpc
+from shoal_testing.processes import run
+from shoal_testing.tools import tool
 from test_stored_formats import SEVENTH_RELEASE, FixtureCase, replace_in, unpacked
 
 
@@ -22,9 +26,11 @@ class Unfollowed(FixtureCase):
     def test_the_release_is_known_and_can_be_deleted(self):
         def check(box):
             box.environment.update(FLEET)
+            stamp = run([tool("stat"), "--printf", "%i %.9W", ROOT / "to/1"], check=True).stdout
+            replace_in("to/.release-1", json.loads(read("to/.release-1"))["directory"].encode(), stamp.encode())
             box.daemon()
             self.assertEqual(read("to/current/today"), UNFOLLOWED_CONTENT)
-            box.run("shoal", "unfollow", "camera/latest", "--delete-content")
+            rpc("channel-clean", {"delete": "all"})
             self.assertFalse((ROOT / "to/1").exists())
         self.for_each("unfollowed", check, SEVENTH_RELEASE)
 

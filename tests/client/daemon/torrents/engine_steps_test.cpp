@@ -92,7 +92,7 @@ class EngineSteps : public ::testing::Test {
         engine_->handle(client::Flushed{id});
         pollfd stored{engine_->file_descriptors()[1], POLLIN, 0};
         ASSERT_EQ(::poll(&stored, 1, 60'000), 1);
-        engine_->join_next();
+        engine_->take_flushes();
         engine_->handle(client::Flushed{id});
     }
     /// All of it is downloaded, and on its way to its final name.
