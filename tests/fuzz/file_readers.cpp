@@ -42,7 +42,7 @@ bool read_configuration(std::string_view text) {
     app.add_flag("--quiet");
     app.add_subcommand("list")->add_option("--width", width);
     std::istringstream input{std::string(text)};
-    const ConfigFile file(app, ConfigFile::Tables::kKnown);
+    const ConfigFile file(app);
     const bool taken = takes([&] { file.from_config(input); });
     require(!taken || (count >= 0 && count <= 9), "a value that the option does not take");
     return taken;

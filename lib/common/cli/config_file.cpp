@@ -8,12 +8,14 @@
 #include <cstdlib>
 #include <istream>
 #include <optional>
+#include <set>
 
 #include "common/base/error.hpp"
 #include "common/cli/config_settings.hpp"
 #include "common/cli/config_text.hpp"
 #include "common/posix/text_file.hpp"
 #include "common/text/nearest.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal {
 namespace {
@@ -55,15 +57,6 @@ bool is_flag(const CLI::Option& option) {
     return option.get_items_expected_max() == 0;
 }
 
-bool refuses_unknown_keys(CLI::App& program) {
-    const std::vector<CLI::App*> commands = program.get_subcommands();
-    return program.get_allow_config_extras() == CLI::config_extras_mode::error ||
-           std::any_of(commands.begin(), commands.end(), [](const CLI::App* command) {
-               const CLI::Option* check = command->get_option_no_throw("--check-config");
-               return check != nullptr && check->count() > 0;
-           });
-}
-
 /// One file could serve both shoal and torrentgen in version 0.1.
 bool is_table_of_a_program(std::string_view name) {
     constexpr std::string_view kTables =
@@ -75,78 +68,69 @@ bool is_table_of_a_program(std::string_view name) {
 /// Sets the options that the settings name.
 class OptionSetter {
   public:
-    OptionSetter(CLI::App& program, ConfigFile::Tables tables, Places& places, ConfigFindings& findings)
-        : program_(program),
-          tables_(tables),
-          strict_(refuses_unknown_keys(program)),
-          places_(places),
-          findings_(findings) {}
+    OptionSetter(CLI::App& program, Places& places, ConfigFindings& findings)
+        : program_(program), places_(places), findings_(findings) {}
 
     void apply(const ConfigSetting& setting) {
-        CLI::App* app = setting.table.empty() ? &program_ : find_command(program_, setting.table);
+        CLI::App* app =
+            setting.table.empty() ? &owner_of(setting.key) : find_command(program_, setting.table);
         if (app != nullptr && !setting.key.empty()) set_option(*app, setting);
-        if (app == nullptr && setting.key.empty() && tables_ == ConfigFile::Tables::kKnown)
-            unknown_table(setting);
+        if (app == nullptr && setting.key.empty()) unknown_table(setting);
     }
 
   private:
-    void unknown(std::size_t line, const std::string& why, const std::string& advice) {
-        if (strict_) findings_.refuse(line, why, advice);
-        findings_.warn(line, why + ", so it is ignored", advice);
+    /// For a key above all tables.
+    [[nodiscard]] CLI::App& owner_of(const std::string& key) const {
+        const std::vector<CLI::App*> running = program_.get_subcommands();
+        return running.empty() || program_.get_option_no_throw("--" + key) != nullptr ? program_
+                                                                                      : *running.front();
     }
 
     void unknown_table(const ConfigSetting& setting) {
         std::vector<std::string> names;
         for (const CLI::App* one : commands_of(program_)) names.push_back(one->get_name());
         if (names.empty())
-            return unknown(setting.line, fmt::format("there is no table '{}'", setting.table),
-                           "move its keys to the top level");
+            findings_.refuse(setting.line, fmt::format("there is no table '{}'", setting.table),
+                             "move its keys to the top level");
         if (is_table_of_a_program(setting.table))
             return findings_.warn(
                 setting.line, fmt::format("[{}] belongs to another program, so it is ignored", setting.table),
                 "give each program its own file");
         const auto meant = nearest(setting.table, names);
-        unknown(setting.line, fmt::format("there is no command '{}'", setting.table),
-                meant ? fmt::format("did you mean [{}]?", *meant)
-                      : fmt::format("the tables are [{}]", fmt::join(names, "], [")));
+        findings_.refuse(setting.line, fmt::format("there is no command '{}'", setting.table),
+                         meant ? fmt::format("did you mean [{}]?", *meant)
+                               : fmt::format("the tables are [{}]", fmt::join(names, "], [")));
     }
 
     CLI::Option* find_option(CLI::App& app, const ConfigSetting& setting) {
         if (CLI::Option* option = app.get_option_no_throw("--" + setting.key)) return option;
         CLI::Option* option =
             app.get_option_no_throw(setting.key.size() == 1 ? "-" + setting.key : setting.key);
-        if (option == nullptr) {
-            if (!strict_ && findings_.full()) return nullptr;  // Finding advice is slow.
-            unknown(setting.line, fmt::format("there is no option '{}'", setting.key),
-                    advice(app, setting.key));
-        } else {
-            findings_.warn(setting.line, fmt::format("'{}' is not the long name of an option", setting.key),
-                           option->get_lnames().empty()
-                               ? "pass it on the command line"
-                               : fmt::format("write '{}'", option->get_lnames().front()));
-        }
+        if (option == nullptr)
+            findings_.refuse(setting.line, fmt::format("there is no option '{}'", setting.key),
+                             advice(app, setting.key));
+        findings_.warn(setting.line, fmt::format("'{}' is not the long name of an option", setting.key),
+                       option->get_lnames().empty()
+                           ? "pass it on the command line"
+                           : fmt::format("write '{}'", option->get_lnames().front()));
         return option;
     }
 
     void set_option(CLI::App& app, const ConfigSetting& setting) {
         CLI::Option* option = find_option(app, setting);
-        if (option == nullptr) return;
+        if (!seen_.insert(option).second)
+            findings_.refuse(setting.line, fmt::format("'{}' is repeated", setting.key), "set it only once");
         if (!option->get_configurable())
             findings_.refuse(setting.line, fmt::format("'{}' cannot be set in a file", setting.key),
                              "pass it on the command line");
         const std::vector<std::string> values =
             is_flag(*option) ? flag_of(setting) : values_of(*option, setting);
-        if (option->count() > 0 || environment_sets(*option) || values.empty()) return;
+        if (option->count() > 0 || environment_sets(*option)) return;
         try {
             option->add_result(values);
             option->run_callback();
         } catch (const CLI::ParseError& failure) {
-            // In version 0.1, an empty text left an option of shoal or torrentgen unset.
-            if (strict_ || values != std::vector<std::string>{""})
-                findings_.refuse(setting.line, failure.what(), {});
-            option->clear();
-            return findings_.warn(setting.line, fmt::format("'{}' is empty, so it is ignored", setting.key),
-                                  "give it a value, or remove the line");
+            findings_.refuse(setting.line, failure.what(), {});
         }
         if ((&app == &program_ || app.parsed()) && !option->get_lnames().empty())
             places_["--" + option->get_lnames().front()] = findings_.place(setting.line);
@@ -177,6 +161,11 @@ class OptionSetter {
     }
 
     std::vector<std::string> values_of(const CLI::Option& option, const ConfigSetting& setting) {
+        // An empty value would leave the default, which for a restriction is to admit everyone.
+        if (setting.values.empty() ||
+            std::ranges::any_of(setting.values, [](const std::string& one) { return trimmed(one).empty(); }))
+            findings_.refuse(setting.line, fmt::format("'{}' is empty", setting.key),
+                             "give it a value, or remove the line");
         if (setting.is_boolean)
             findings_.warn(setting.line, fmt::format("'{}' takes a string or a number", setting.key),
                            "put strings in \"quotes\"");
@@ -190,8 +179,7 @@ class OptionSetter {
     }
 
     CLI::App& program_;
-    ConfigFile::Tables tables_;
-    bool strict_;
+    std::set<const CLI::Option*> seen_;
     Places& places_;
     ConfigFindings& findings_;
 };
@@ -210,7 +198,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const 
     places_.clear();
     warnings_.clear();
     ConfigFindings findings(file, warnings_);
-    OptionSetter setter(app_, tables_, places_, findings);
+    OptionSetter setter(app_, places_, findings);
     for (const ConfigSetting& setting : read_settings(decode_text(bytes, file), findings))
         setter.apply(setting);
     return {};

@@ -9,25 +9,20 @@
 namespace shoal {
 
 /// Sets the options of a program and its commands from a TOML file: those of a command stand in a table of
-/// its name. What the command line or the environment says already stays. The values of commands that do not
-/// run are checked as well.
+/// its name. A key above all tables that the program does not have belongs to the command that runs. What the
+/// command line or the environment says already stays. The values of commands that do not run are checked as
+/// well.
 ///
 /// CLI11's own reader takes TOML for INI: it splits texts at commas, cuts them at '#', and knows no lines.
-/// Version 0.1 used it, so the forms that it accepted are read with a warning. It also ignored unknown keys
-/// and tables, unless the program had set CLI::config_extras_mode::error. They are errors then and with
-/// --check-config, and warnings otherwise.
+/// Version 0.1 used it, so the forms that it accepted are read with a warning.
 class ConfigFile final : public CLI::ConfigTOML {
   public:
-    enum class Tables {
-        kKnown,  ///< a table that is no command of `app` is reported
-        kAny     ///< such tables are skipped: `app` has only some of the program's commands
-    };
-
     /// `app` must already have its config option when a file is read.
-    ConfigFile(CLI::App& app, Tables tables) : app_(app), tables_(tables) {}
+    explicit ConfigFile(CLI::App& app) : app_(app) {}
 
-    /// Leaves nothing for CLI11 to do. Throws Error (kUsage) with file and line for bad syntax and for a
-    /// value that the option does not take, and for a file of more than 1 MiB.
+    /// Leaves nothing for CLI11 to do. Throws Error (kUsage) with file and line for bad syntax, for an
+    /// unknown, repeated or empty setting, for a value that the option does not take, and for a file of more
+    /// than 1 MiB.
     std::vector<CLI::ConfigItem> from_config(std::istream& input) const override;
 
     /// "FILE:LINE" of the option that a message begins with ("--interval: ..."), where the file set it for
@@ -39,7 +34,6 @@ class ConfigFile final : public CLI::ConfigTOML {
 
   private:
     CLI::App& app_;
-    Tables tables_;
     mutable std::map<std::string, std::string, std::less<>> places_;  ///< "--interval" -> "FILE:LINE"
     mutable std::vector<std::string> warnings_;
 };

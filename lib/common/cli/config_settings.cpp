@@ -134,17 +134,17 @@ class SettingsReader {
         return true;
     }
 
-    /// Consecutive lines with the same key make a list. Of other repetitions the first one counts.
+    /// Consecutive lines with the same key make a list. Other repetitions are refused.
     void add(ConfigSetting setting) {
         if (setting.table.size() > kMaxKeyBytes || setting.key.size() > kMaxKeyBytes) refuse_long_key();
         if (setting.key.empty() || seen_.emplace(setting.table, setting.key).second)
             return settings_.push_back(std::move(setting));
         ConfigSetting& last = settings_.back();
-        const bool consecutive = last.table == setting.table && last.key == setting.key;
-        findings_.warn(line_,
-                       fmt::format("'{}' is repeated{}", setting.key, consecutive ? "" : " and ignored"),
-                       R"(set it only once, with multiple values as ["a", "b"])");
-        if (consecutive) last.values.insert(last.values.end(), setting.values.begin(), setting.values.end());
+        const std::string why = fmt::format("'{}' is repeated", setting.key);
+        constexpr std::string_view kAdvice = R"(set it only once, with multiple values as ["a", "b"])";
+        if (last.table != setting.table || last.key != setting.key) findings_.refuse(line_, why, kAdvice);
+        findings_.warn(line_, why, kAdvice);
+        last.values.insert(last.values.end(), setting.values.begin(), setting.values.end());
     }
 
     ConfigFindings& findings_;
@@ -165,14 +165,10 @@ void ConfigFindings::refuse(std::size_t line, std::string_view why, std::string_
 }
 
 void ConfigFindings::warn(std::size_t line, std::string_view why, std::string_view advice) {
-    if (!full())
+    constexpr std::size_t kMaxWarnings = 50;
+    if (warnings_.size() < kMaxWarnings)
         warnings_.push_back(
             fmt::format("{}: {}: {}", place(line), printable(why, kMaxFindingLength), advice));
-}
-
-bool ConfigFindings::full() const {
-    constexpr std::size_t kMaxWarnings = 50;
-    return warnings_.size() >= kMaxWarnings;
 }
 
 std::vector<ConfigSetting> read_settings(std::string_view text, ConfigFindings& findings) {

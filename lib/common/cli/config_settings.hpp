@@ -28,8 +28,6 @@ class ConfigFindings {
     /// Throws Error (kUsage).
     [[noreturn]] void refuse(std::size_t line, std::string_view why, std::string_view advice) const;
     void warn(std::size_t line, std::string_view why, std::string_view advice);
-    /// Whether further warnings are dropped.
-    [[nodiscard]] bool full() const;
 
   private:
     std::string file_;

@@ -1,11 +1,14 @@
 #include "common/cli/environment.hpp"
 
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 
 #include "common/base/hook_variables.hpp"
+#include "common/text/nearest.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal {
@@ -27,6 +30,11 @@ bool is_service_link(const std::string& name) {
 bool is_set(const std::string& name) {
     const char* value = std::getenv(name.c_str());
     return value != nullptr && *value != '\0' && !is_service_link(name);
+}
+
+bool is_set_but_empty(const std::string& name) {
+    const char* value = std::getenv(name.c_str());
+    return value != nullptr && *value == '\0';
 }
 
 bool in_a_hook() {
@@ -103,8 +111,8 @@ std::string variable_of(std::string_view program, std::string_view command, cons
     const std::string old = old_environment_name(name);
     const bool fact =
         hook && std::find(kOldHookVariables.begin(), kOldHookVariables.end(), old) != kOldHookVariables.end();
-    const bool use_old =
-        is_set(old) && !is_set(now) && !fact && !belongs_to_other_commands(program, command, name);
+    const bool use_old = (is_set(old) || is_set_but_empty(old)) && !is_set(now) && !fact &&
+                         !belongs_to_other_commands(program, command, name);
     return use_old ? old : is_service_link(now) ? "" : now;
 }
 
@@ -123,6 +131,49 @@ void bind_options(CLI::App& app, std::string_view program, std::string_view comm
     }
     for (CLI::App* one : app.get_subcommands([](CLI::App*) { return true; }))
         bind_options(*one, program, one->get_name());
+}
+
+/// Whether the program admits more without this option. Other commands than services only send credentials.
+bool restricts_access(const CLI::Option& option, bool is_service) {
+    constexpr std::string_view kOfAll = " fleet peers-from encryption ";
+    constexpr std::string_view kOfServices =
+        " rpc-auth rpc-auth-file rpc-token-file rpc-listen listen mirror-clients allow-list key-file "
+        "token-file"
+        " tls-cert tls-key ";
+    const std::string name = " " + option.get_single_name() + " ";
+    return kOfAll.find(name) != std::string_view::npos ||
+           (is_service && kOfServices.find(name) != std::string_view::npos);
+}
+
+/// Scripts and Kubernetes use the prefix too, so only a name that resembles an option's is refused.
+void refuse_mistyped_variables(const CLI::App& app, const std::string& prefix) {
+    std::vector<std::string> known;
+    for (const CLI::Option* option : app.get_options())
+        for (const std::string& name : option->get_lnames()) known.push_back(upper(name));
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+        std::string_view text = *entry;
+        const std::string variable(take_until(text, '='));
+        if (!variable.starts_with(prefix) || !is_set(variable)) continue;
+        const std::string name = variable.substr(prefix.size());
+        if (const auto meant = nearest(name, known); meant && *meant != name)
+            throw CLI::ValidationError(variable,
+                                       "there is no such variable: did you mean " + prefix + *meant + "?");
+    }
+}
+
+void validate_variables(CLI::App& app, std::string_view program, std::string_view command) {
+    const bool is_service = app.get_option_no_throw("--check-config") != nullptr;
+    if (is_service) refuse_mistyped_variables(app, environment_name(program, command, ""));
+    for (CLI::Option* option : app.get_options()) {
+        const std::string variable = option->get_envname();
+        if (option->count() > 0) continue;
+        if (is_set_but_empty(variable) && restricts_access(*option, is_service))
+            throw CLI::ValidationError(variable, "the variable is empty: give it a value, or unset it");
+        if (!is_set(variable)) continue;
+        option->add_result(std::getenv(variable.c_str()));
+        option->run_callback();
+    }
+    for (CLI::App* one : app.get_subcommands()) validate_variables(*one, program, one->get_name());
 }
 
 }  // namespace
@@ -144,13 +195,8 @@ void bind_environment(CLI::App& app, std::string_view program) {
     bind_options(app, program, "");
 }
 
-void validate_environment(CLI::App& app) {
-    for (CLI::Option* option : app.get_options()) {
-        if (option->count() > 0 || !is_set(option->get_envname())) continue;
-        option->add_result(std::getenv(option->get_envname().c_str()));
-        option->run_callback();
-    }
-    for (CLI::App* command : app.get_subcommands()) validate_environment(*command);
+void validate_environment(CLI::App& app, std::string_view program) {
+    validate_variables(app, program, "");
 }
 
 }  // namespace shoal

@@ -24,7 +24,8 @@ std::string old_environment_name(std::string_view option);
 void bind_environment(CLI::App& app, std::string_view program);
 
 /// Throws CLI::ParseError if a variable has an invalid value for an option of the parsed command. CLI11 2.4
-/// skips such a variable, so that the program would silently run with the default.
-void validate_environment(CLI::App& app);
+/// skips such a variable, so that the program would silently run with the default. So it does if the variable
+/// of an option that restricts access is empty, or if one of a service is mistyped.
+void validate_environment(CLI::App& app, std::string_view program);
 
 }  // namespace shoal

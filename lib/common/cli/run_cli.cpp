@@ -110,8 +110,7 @@ void report_config_warnings(const CLI::App& app, std::string_view program, const
 }
 
 std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program,
-                                         const std::function<void(CLI::App&)>& setup,
-                                         ConfigFile::Tables tables) {
+                                         const std::function<void(CLI::App&)>& setup, bool running) {
 #if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
     // As in earlier versions, options are read before a missing command is reported. --generate needs that.
     app.option_defaults()->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
@@ -124,7 +123,7 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
     app.set_config("--config", "", "Read options from this TOML file")
         ->check(CLI::ExistingFile.description(""))  // its own would make the type read ":FILE"
         ->type_name("FILE");
-    auto file = std::make_shared<ConfigFile>(app, tables);
+    auto file = std::make_shared<ConfigFile>(app);
     app.config_formatter(file);
     add_generator(app);
     setup(app);
@@ -132,10 +131,10 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
     for (CLI::App* command : app.get_subcommands({})) command->fallthrough();
     bind_environment(app, program);
     // This runs before any command, but not for --help and --version.
-    app.parse_complete_callback([&app, program, file, tables] {
+    app.parse_complete_callback([&app, program, file, running] {
         require_compiled_libtorrent_version();
-        validate_environment(app);
-        report_config_warnings(app, program, *file, tables == ConfigFile::Tables::kAny);
+        validate_environment(app, program);
+        report_config_warnings(app, program, *file, running);
     });
     return file;
 }
@@ -159,6 +158,11 @@ std::vector<std::string>& kept_arguments() {
     return arguments;
 }
 
+std::function<void(CLI::App&)>& kept_setup() {
+    static std::function<void(CLI::App&)> setup;
+    return setup;
+}
+
 // Of all programs: each says in its help that a file is the better place.
 constexpr std::array<std::string_view, 3> kSecretOptions{"--rpc-auth", "--admin-token", "--shared"};
 
@@ -168,15 +172,20 @@ const std::vector<std::string>& own_arguments() {
     return kept_arguments();
 }
 
+const std::function<void(CLI::App&)>& own_setup() {
+    return kept_setup();
+}
+
 int run_cli(int argc, char** argv, std::string_view program, std::string_view description,
             const std::function<void(CLI::App&)>& setup) {
     adapt_portable_runtime();
     CLI::App app{std::string(description), std::string(program)};
     std::shared_ptr<const ConfigFile> file;
     try {
-        file = set_up(app, program, setup, ConfigFile::Tables::kKnown);
+        file = set_up(app, program, setup, false);
         std::vector<std::string> words = without_help_command({argv + 1, argv + argc});
         kept_arguments() = words;
+        kept_setup() = setup;
         hide_secrets(argc, argv);
         std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
         app.parse(std::move(words));
@@ -206,7 +215,7 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
 void parse_cli_again(std::vector<std::string> arguments, std::string_view program,
                      const std::function<void(CLI::App&)>& setup) {
     CLI::App app{"", std::string(program)};
-    const auto file = set_up(app, program, setup, ConfigFile::Tables::kAny);
+    const auto file = set_up(app, program, setup, true);
     std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
     try {
         app.parse(std::move(arguments));

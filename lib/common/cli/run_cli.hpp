@@ -26,6 +26,9 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
 /// no more.
 const std::vector<std::string>& own_arguments();
 
+/// The `setup` that `run_cli` was given, while that runs.
+const std::function<void(CLI::App&)>& own_setup();
+
 /// Reads a command line again, with the environment and the config file as they are now, into
 /// options that `setup` adds; nothing runs unless `setup` says so. For programs that reload. Throws Error
 /// (kUsage).

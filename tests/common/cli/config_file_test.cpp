@@ -53,14 +53,13 @@ class ConfigFileTest : public testing::Test {
     }
 
     /// What reading the text fails with, from the line's number on.
-    std::string error_of(const std::string& text, ConfigFile::Tables tables = ConfigFile::Tables::kKnown) {
+    std::string error_of(const std::string& text) {
         const auto file = folder_ / "a.toml";
         std::ofstream(file) << text;
         CLI::App app;
         Options options;
         app.set_config("--config");
-        app.allow_config_extras(CLI::config_extras_mode::error);
-        app.config_formatter(std::make_shared<ConfigFile>(app, tables));
+        app.config_formatter(std::make_shared<ConfigFile>(app));
         set_up(app, options);
         try {
             app.parse(std::vector<std::string>{file.native(), "--config"});  // CLI11 takes them from the back
@@ -80,7 +79,7 @@ class ConfigFileTest : public testing::Test {
         Options options;
         app.set_config("--config", "f");
         set_up(app, options);
-        const ConfigFile file(app, ConfigFile::Tables::kKnown);
+        const ConfigFile file(app);
         std::istringstream input(text);
         file.from_config(input);
         std::string all;
@@ -110,9 +109,8 @@ TEST_F(ConfigFileTest, ReadsEveryKindOfValue) {
     EXPECT_FALSE(options.listed) << "a table does not choose the command";
 }
 
-TEST_F(ConfigFileTest, TakesOneValueForAListAndAnEmptyListForNone) {
+TEST_F(ConfigFileTest, TakesOneValueForAList) {
     EXPECT_EQ(read("site = \"x=10.0.0.0/8\"\n").sites, std::vector<std::string>{"x=10.0.0.0/8"});
-    EXPECT_TRUE(read("site = []\n").sites.empty());
     EXPECT_FALSE(read("quiet = false\n").quiet);
 }
 
@@ -159,8 +157,6 @@ TEST_F(ConfigFileTest, SaysWhereAKeyOfAnotherSectionBelongs) {
 TEST_F(ConfigFileTest, NamesUnknownTables) {
     EXPECT_EQ(error_of("name = \"a\"\n[shwo]\n"), "2: there is no command 'shwo': did you mean [show]?");
     EXPECT_EQ(error_of("[tracker]\n"), "1: there is no command 'tracker': the tables are [list], [show]");
-    EXPECT_EQ(error_of("[tracker]\nx = 1\n", ConfigFile::Tables::kAny), "")
-        << "skipped where it is asked for";
 }
 
 TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
@@ -219,8 +215,7 @@ TEST_F(ConfigFileTest, ReadsTheTextsOfTheFirstVersionWithAWarning) {
                                                                  {"name = [\"a\"]", "a"},
                                                                  {"name = \"C:\\path\"", "C:\\path"},
                                                                  {"; it's [\nname = \"a # b\"", "a # b"},
-                                                                 {"[default]\nname = 'a'", "a"},
-                                                                 {"name = 'a'\ncount = 1\nname = 'b'", "a"}};
+                                                                 {"[default]\nname = 'a'", "a"}};
     for (const auto& [text, name] : forms) {
         EXPECT_EQ(read(text).name, name) << text;
         EXPECT_NE(warnings_of(text), "") << text;
@@ -244,9 +239,24 @@ TEST_F(ConfigFileTest, ReadsTheFlagsOfTheFirstVersionWithAWarning) {
               "2: 'quiet' takes a boolean: write true or false, without quotes\n");
 }
 
-TEST_F(ConfigFileTest, WarnsOfUnknownKeysUnlessTheProgramRefusesThem) {
-    EXPECT_EQ(warnings_of("cuont = 1\n[daemon]\nx = 1\n"),
-              "1: there is no option 'cuont', so it is ignored: did you mean 'count'?\n"
+TEST_F(ConfigFileTest, RefusesEmptyValues) {
+    for (const char* text : {"site = []", "site = ''", "site = ['a', ' ']", "site ="})
+        EXPECT_EQ(error_of(text), "1: 'site' is empty: give it a value, or remove the line") << text;
+}
+
+TEST_F(ConfigFileTest, RefusesAnOptionThatIsSetTwice) {
+    EXPECT_TRUE(error_of("name = 'a'\ncount = 1\nname = 'b'").starts_with("3: 'name' is repeated"));
+    EXPECT_TRUE(error_of("name = 'a'\ntitle = 'b'").starts_with("2: 'title' is repeated"));
+    EXPECT_THROW(read("list-name = 'a'\n[list]\nlist-name = 'b'", {"list"}), Error);
+}
+
+TEST_F(ConfigFileTest, AKeyAboveAllTablesBelongsToTheCommandThatRuns) {
+    EXPECT_EQ(read("list-name = 'a'", {"list"}).list_name, "a");
+    EXPECT_THROW(read("list-name = 'a'", {"show"}), Error);
+}
+
+TEST_F(ConfigFileTest, WarnsOfTheTableOfAnotherProgram) {
+    EXPECT_EQ(warnings_of("\n[daemon]\nx = 1\n"),
               "2: [daemon] belongs to another program, so it is ignored: give each program its own file\n");
 }
 
@@ -265,7 +275,7 @@ TEST_F(ConfigFileTest, KnowsWhereAValueCameFrom) {
     CLI::App app;
     Options options;
     app.set_config("--config");
-    const auto file = std::make_shared<ConfigFile>(app, ConfigFile::Tables::kKnown);
+    const auto file = std::make_shared<ConfigFile>(app);
     app.config_formatter(file);
     set_up(app, options);
     app.parse(std::vector<std::string>{"list", "5", "--count", path.native(), "--config"});
