@@ -73,15 +73,20 @@ void add_goal_options(CLI::App& command, DaemonCommandOptions& options) {
 
 void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
     const OptionGroup group(command, "Control");
-    add_endpoints(command, "--rpc-listen", options.rpc_listen,
-                  "Address and port of the Transmission RPC; repeatable; default: 127.0.0.1:9091");
+    add_endpoints(
+        command, "--rpc-listen", options.rpc_listen,
+        "Address and port of the Transmission RPC; repeatable; default: 127.0.0.1:9091 if it is free");
     command.add_flag("--no-rpc-port", options.no_rpc_port,
-                     "Disable the RPC on TCP, and use only --rpc-socket");
+                     "Disable the RPC on TCP, and use only a Unix socket");
     add_value(command, "--rpc-socket", options.rpc_socket, "PATH",
-              "Also serve the RPC on this Unix socket, which its owner and group may use")
+              "Serve the RPC on this Unix socket, instead of the one that commands find by themselves")
+        ->check(not_empty());
+    add_value(command, "--rpc-group", options.rpc_group, "GROUP",
+              "Obey this group's members, besides the daemon's user and root; default: "
+              "$SHOAL_DEFAULT_RPC_GROUP, if any")
         ->check(not_empty());
     add_value(command, "--rpc-auth", options.rpc_auth, "USER:PASSWORD",
-              "Credentials that RPC clients must send; prefer --rpc-auth-file or the variable "
+              "Credentials that RPC clients must send on TCP; prefer --rpc-auth-file or the variable "
               "SHOAL_DAEMON_RPC_AUTH")
         ->check(not_empty());
     add_value(command, "--rpc-auth-file", options.rpc_auth_file, "FILE",
@@ -157,8 +162,8 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
         ->group("Network");
     // What belongs to one transfer that somebody watches.
     for (const char* name : {"--peer", "--json", "--quiet"}) command.remove_option(command.get_option(name));
-    show_in_help(command, {"--download-dir", "--state-dir", "--watch-dir", "--listen", "--on-done",
-                           "--rpc-listen", "--rpc-auth-file"});
+    show_in_help(command,
+                 {"--download-dir", "--state-dir", "--watch-dir", "--listen", "--on-done", "--rpc-listen"});
     command.footer(
         "SIGHUP reloads hooks, rate limits, seeding goals, credentials and the fleet.\n"
         "Examples:\n  shoal daemon --config /etc/shoal/daemon.toml --check-config\n"
@@ -168,7 +173,11 @@ CLI::App& add_daemon(CLI::App& app, DaemonCommandOptions& options) {
 
 DaemonCommandOptions parse_options_again() {
     DaemonCommandOptions fresh;
-    parse_cli_again(own_arguments(), "shoal", [&](CLI::App& app) { add_daemon(app, fresh); });
+    parse_cli_again(own_arguments(), "shoal", [&](CLI::App& app) {
+        own_setup()(app);  // so that a key in the table of another command is noticed
+        app.remove_subcommand(app.get_subcommand("daemon"));
+        add_daemon(app, fresh);
+    });
     return fresh;
 }
 

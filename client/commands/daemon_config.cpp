@@ -23,6 +23,7 @@
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/local_user.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/hex.hpp"
@@ -147,6 +148,25 @@ daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const 
     return engine;
 }
 
+std::optional<gid_t> control_group(const DaemonCommandOptions& options) {
+    // The package sets this variable, which yields to the configuration.
+    const std::string name =
+        options.rpc_group.empty() ? env_variable({"SHOAL_DEFAULT_RPC_GROUP"}) : options.rpc_group;
+    if (name.empty()) return std::nullopt;
+    if (const auto group = find_group(name)) return group;
+    throw Error(ExitCode::kUsage, "--rpc-group", "there is no group '" + name + "'",
+                "create it, or write its number");
+}
+
+/// A daemon that has its own socket or port is an additional one, which commands must name.
+bool has_default_address(const DaemonCommandOptions& options) {
+    const auto is_default = [](const Endpoint& one) {
+        return one == kDefaultControl || one == Endpoint{IpAddress(), kDefaultControl.port};
+    };
+    return options.rpc_socket.empty() && (options.no_rpc_port || options.rpc_listen.empty() ||
+                                          std::ranges::any_of(options.rpc_listen, is_default));
+}
+
 daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     check_once("--rpc-listen", options.rpc_listen);
     check_once("--metrics-listen", options.metrics_listen);
@@ -154,7 +174,12 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     if (!options.no_rpc_port)
         control.listen =
             options.rpc_listen.empty() ? std::vector{kDefaultControl} : usable_endpoints(options.rpc_listen);
+    control.is_port_optional = options.rpc_listen.empty();
+    control.is_default = has_default_address(options);
     control.unix_socket = options.rpc_socket;
+    if (control.unix_socket.native().starts_with('@')) control.unix_socket = "." / control.unix_socket;
+    control.rules.owner = ::geteuid();
+    control.rules.group = control_group(options);
     control.metrics = usable_endpoints(options.metrics_listen);
     control.may_read_metrics = std::bind_front(&FleetAccess::allows_reading, options.common.fleet);
     control.rules.session_id = random_session_id();
@@ -168,9 +193,8 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
     const fs::path token_file =
         options.rpc_token_file.empty() ? credential_file("shoal.rpc-token") : options.rpc_token_file;
     if (!token_file.empty()) control.rules.token = read_secret(token_file);
-    const bool open = control.rules.credentials.empty() && control.rules.token.empty();
     for (const Endpoint& endpoint : control.listen) {
-        if (open && !endpoint.address.is_loopback()) {
+        if (!control.rules.has_secret() && !endpoint.address.is_loopback()) {
             throw Error(ExitCode::kUsage, "--rpc-listen " + endpoint.to_string(),
                         "anyone who reaches this address could control this host's torrents",
                         "add --rpc-auth-file or --rpc-token-file, or listen on 127.0.0.1 or a unix socket");

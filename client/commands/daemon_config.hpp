@@ -34,6 +34,7 @@ struct DaemonCommandOptions {
     std::vector<Endpoint> rpc_listen;
     bool no_rpc_port = false;
     std::filesystem::path rpc_socket;
+    std::string rpc_group;
     std::string rpc_auth;  ///< "USER:PASSWORD"
     std::filesystem::path rpc_auth_file;
     std::filesystem::path rpc_token_file;

@@ -52,9 +52,9 @@ void add_rpc_options(CLI::App& command, remote::RpcTargets& rpc, bool& as_json) 
     command.add_flag("--json", as_json, "Print the result as JSON");
     const OptionGroup group(command, "Daemon");
     add_value(command, "--rpc", rpc.addresses, "HOST",
-              "Address of the daemon; HOST, HOST:PORT, unix:PATH or a URL. For several daemons, repeat the "
-              "option, separate them with commas, use a range such as 'gpu[01-64]', or pass @FILE with one "
-              "address per line")
+              "Address of the daemon; HOST, HOST:PORT, unix:PATH, unix:@USER or a URL; local is your own or "
+              "the service's. For several daemons, repeat the option, separate them with commas, use a range "
+              "such as 'gpu[01-64]', or pass @FILE with one address per line")
         ->default_str(remote::RpcAddress().name);
     add_value(command, "--rpc-auth", rpc.auth, "USER:PASSWORD",
               "Credentials for the daemon; prefer --rpc-auth-file or the variable SHOAL_RPC_AUTH, which "

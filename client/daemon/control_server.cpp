@@ -2,12 +2,16 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <utility>
 
 #include "client/daemon/loop_queue.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
+#include "common/net/daemon_sockets.hpp"
+#include "common/net/socket_user.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/ceiling.hpp"
 
@@ -41,6 +45,18 @@ GateRequest gate_request(const http::Request& request) {
     return asked;
 }
 
+GateRequest gate_request_with_user(const http::Request& request, const GateRules& rules) {
+    GateRequest asked = gate_request(request);
+    if (rules.local_socket || !rules.has_secret()) asked.user = client_user(request.socket);
+    return asked;
+}
+
+bool has_default_daemon(uid_t user) {
+    return std::ranges::any_of(find_daemon_sockets(), [user](const DaemonSocket& one) {
+        return one.user == user && one.is_default;
+    });
+}
+
 void refuse(const GateVerdict& verdict, const GateRules& rules, bool is_rpc, http::Response& response) {
     response.status = verdict.status;
     response.body = verdict.text + "\n";
@@ -67,25 +83,28 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
       metrics_(std::move(metrics)),
       unix_socket_(options.unix_socket),
       rules_(options.rules) {
+    const bool is_default = options.is_default && !has_default_daemon(options.rules.owner);
     if (!options.listen.empty()) {
         http::ServerOptions tcp = server_options();
         tcp.listen = options.listen;
-        tcp.body_limit_of = [this](const http::Request& q) { return body_limit(q); };
-        // Who is not let in hears that, and not how large a body may be.
-        tcp.on_refusal = [this](const http::Request& q, http::Response& a) {
-            if (a.status == kTooLarge && body_limit(q) != kMaxBody) answer(q, a, false);
-        };
-        servers_.push_back(std::make_unique<http::Server>(
-            tcp, [this](const http::Request& q, http::Response& a) { answer(q, a, false); }));
+        try {
+            add_rpc_server(tcp, false);
+        } catch (const Error& failure) {
+            // Commands would not find a second daemon of this user.
+            if (!options.is_port_optional || !is_default || failure.error_number() != EADDRINUSE) throw;
+            log::warning("the default port is taken, so clients of Transmission need one from --rpc-listen",
+                         {{"port", options.listen.front().to_string()}});
+        }
     }
-    if (!unix_socket_.empty()) {
-        http::ServerOptions local = server_options();
-        if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
-        local.body_limit = kMaxBody;
-        local.listen_paths = {unix_socket_};
-        servers_.push_back(std::make_unique<http::Server>(
-            local, [this](const http::Request& q, http::Response& a) { answer(q, a, true); }));
-    }
+    http::ServerOptions local = server_options();
+    local.listen_paths.emplace_back(unix_socket_.empty() ? new_daemon_socket_name(is_default)
+                                                         : unix_socket_.string());
+    if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
+    add_rpc_server(local, true);
+    if (servers_.size() == 1 && unix_socket_.empty())
+        log::info("control socket", {{"path", local.listen_paths.front().string()}});
+    // The daemon need not be a member of the group, so it cannot give it the file. Each caller is checked.
+    if (!unix_socket_.empty() && options.rules.group) change_mode(unix_socket_, 0666);
     if (!options.metrics.empty()) {
         http::ServerOptions pages = server_options();
         pages.threads = 1;
@@ -104,6 +123,24 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
                 a.body = "404: not found; the available paths are /metrics and /healthz\n";
             }));
     }
+}
+
+void ControlServer::add_rpc_server(http::ServerOptions options, bool local_socket) {
+    options.body_limit_of = [this, local_socket](const http::Request& q) {
+        return body_limit(q, local_socket);
+    };
+    // Who is not let in hears that, and not how large a body may be.
+    options.on_refusal = [this, local_socket](const http::Request& q, http::Response& a) {
+        if (a.status != kTooLarge) return;
+        const GateRules now = rules(local_socket);
+        GateRequest asked = gate_request_with_user(q, now);
+        asked.method = "GET";
+        if (const GateVerdict verdict = judge_page(now, asked); verdict.status != 200)
+            refuse(verdict, now, true, a);
+    };
+    servers_.push_back(std::make_unique<http::Server>(
+        std::move(options),
+        [this, local_socket](const http::Request& q, http::Response& a) { answer(q, a, local_socket); }));
 }
 
 ControlServer::~ControlServer() {
@@ -139,43 +176,50 @@ void ControlServer::set_rules(const GateRules& rules) {
 
 bool ControlServer::is_direct(const http::Request& request) {
     GateRules names;
-    names.host_names = rules().host_names;
+    names.host_names = rules(false).host_names;
     GateRequest asked = gate_request(request);
     asked.method = "GET";
+    asked.user = LocalUser();  // the upstream decides who may pull
     return judge_page(names, asked).status == 200;
 }
 
-GateRules ControlServer::rules() {
+GateRules ControlServer::rules(bool local_socket) {
     const Lock lock(mutex_);
-    return rules_;
+    GateRules rules = rules_;
+    rules.local_socket = local_socket;
+    return rules;
 }
 
-std::size_t ControlServer::body_limit(const http::Request& request) {
+std::size_t ControlServer::body_limit(const http::Request& request, bool local_socket) {
     constexpr int kSessionIdMissing = 409;  // clients ask so first, with all that they have to say
     if (!is_rpc_path(request.path)) return kMaxBodyOfStrangers;
-    const int status = judge_rpc(rules(), gate_request(request)).status;
-    return status == 200 || status == kSessionIdMissing ? kMaxBody : kMaxBodyOfStrangers;
+    const GateRules rules = this->rules(local_socket);
+    const GateVerdict verdict = judge_rpc(rules, gate_request_with_user(request, rules));
+    const bool is_obeyed =
+        verdict.status == 200 || (verdict.status == kSessionIdMissing && !verdict.may_wait);
+    return is_obeyed ? kMaxBody : kMaxBodyOfStrangers;
 }
 
 void ControlServer::answer(const http::Request& request, http::Response& response, bool local_socket) {
     if (answer_probe(request, response)) return;
-    GateRules rules = this->rules();
-    rules.local_socket = local_socket;
-    // Who may open the socket is decided by its file's permissions.
-    if (local_socket) rules.credentials = rules.token = "";
+    const GateRules rules = this->rules(local_socket);
+    const GateRequest asked = gate_request_with_user(request, rules);
     if (is_rpc_path(request.path)) {
-        const GateVerdict verdict = judge_rpc(rules, gate_request(request));
-        return verdict.status == 200 ? answer_rpc(request, response) : refuse(verdict, rules, true, response);
+        const GateVerdict verdict = judge_rpc(rules, asked);
+        const bool only_waits = verdict.may_wait && verdict.status != 409 && asked.user;
+        if (verdict.status != 200 && !only_waits) return refuse(verdict, rules, true, response);
+        RpcCall call(request.body);
+        if (only_waits && !call.restrict_to(*asked.user)) return refuse(verdict, rules, true, response);
+        return answer_rpc(call, response);
     }
-    const GateVerdict verdict = judge_page(rules, gate_request(request));
+    const GateVerdict verdict = judge_page(rules, asked);
     if (verdict.status != 200) return refuse(verdict, rules, false, response);
     if (request.path == "/metrics") return answer_metrics(request, response);
     response.status = 404;
     response.body = "404: not found; the available paths are /transmission/rpc, /metrics and /healthz\n";
 }
 
-void ControlServer::answer_rpc(const http::Request& request, http::Response& response) {
-    RpcCall call(request.body);
+void ControlServer::answer_rpc(RpcCall& call, http::Response& response) {
     call.read_sources(read_source_);
     if (!loop_.run([&] { call.run(engine_, channels_, mirror_, &audits_); })) {
         response.status = 503;

@@ -18,6 +18,7 @@ namespace shoal::http {
 class Server;
 struct Request;
 struct Response;
+struct ServerOptions;
 }  // namespace shoal::http
 
 namespace shoal::daemon {
@@ -26,7 +27,9 @@ class LoopQueue;
 
 struct ControlOptions {
     std::vector<Endpoint> listen;       ///< TCP, for the RPC and everything else
-    std::filesystem::path unix_socket;  ///< the same; empty: none
+    bool is_port_optional = false;      ///< another user or program may have `listen`
+    std::filesystem::path unix_socket;  ///< the same as `listen`; empty: a DaemonSocket
+    bool is_default = false;            ///< commands may use that DaemonSocket without --rpc
     std::vector<Endpoint> metrics;      ///< TCP, only /metrics and /healthz, open to everybody
     /// Restricts /metrics on those addresses. It gets the Authorization header.
     std::function<bool(std::string_view)> may_read_metrics = [](std::string_view) { return true; };
@@ -52,17 +55,18 @@ class ControlServer {
     /// From the loop, once a second: /healthz believes in a loop that does so.
     /// @param trouble  that it tells; empty: none
     void heartbeat(const std::string& trouble);
-    /// Other credentials and host names from now on.
+    /// Other credentials, group and host names from now on.
     void set_rules(const GateRules& rules);
     /// Whether the request names this host and does not come from a web page.
     bool is_direct(const http::Request& request);
 
   private:
-    GateRules rules();
+    void add_rpc_server(http::ServerOptions options, bool local_socket);
+    GateRules rules(bool local_socket);
     /// Only who may use the RPC may send much.
-    std::size_t body_limit(const http::Request& request);
+    std::size_t body_limit(const http::Request& request, bool local_socket);
     void answer(const http::Request& request, http::Response& response, bool local_socket);
-    void answer_rpc(const http::Request& request, http::Response& response);
+    void answer_rpc(RpcCall& call, http::Response& response);
     void answer_metrics(const http::Request& request, http::Response& response);
     /// Returns whether the request is for /healthz or /livez.
     bool answer_probe(const http::Request& request, http::Response& response);

@@ -97,6 +97,20 @@ std::filesystem::path directory_to_check(const DoctorOptions& options) {
     return ask_daemon<std::string>(options.rpc, "session-get", "download-dir").value_or(".");
 }
 
+/// A daemon that refuses this user hides its channels and its mirror from the other checks.
+std::optional<Check> check_daemon_access(const remote::RpcTargets& options) {
+    try {
+        const remote::RpcAddress daemon = daemons_of(options).front();
+        if (is_on_this_host(daemon))
+            remote::RpcClient(daemon).call("session-stats", nlohmann::json::object());
+    } catch (const Error& failure) {
+        if (failure.code() == ExitCode::kUsage)
+            return Check{"daemon", Check::State::kWarn, "its channels and its mirror were not checked",
+                         failure.what()};
+    }
+    return std::nullopt;
+}
+
 std::vector<Check> check_ports(const DoctorOptions& options) {
     std::vector<Check> checks;
     const auto own = ask_daemon<std::uint16_t>(options.rpc, "session-get", "peer-port");
@@ -158,6 +172,7 @@ std::vector<Check> examine(const DoctorOptions& options) {
         checks.push_back(fleet ? Check{"DHT node " + node, Check::State::kWarn,
                                        "not checked: a closed fleet does not use the DHT", ""}
                                : check_dht_node(node, sources));
+    if (const auto refused = check_daemon_access(options.rpc)) checks.push_back(*refused);
     for (Check& check : check_mirror(options.rpc)) checks.push_back(std::move(check));
     const auto followed = ask_daemon<nlohmann::json::array_t>(options.rpc, "channel-get", "channels");
     for (Check& check : check_channels(followed.value_or(nlohmann::json::array_t()), options.fleet))

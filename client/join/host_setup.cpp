@@ -32,7 +32,7 @@ using nlohmann::json;
 
 constexpr std::size_t kMaxSetupFile = 1 << 20;
 constexpr std::string_view kEmptyConfiguration =
-    "# Options of 'shoal daemon --help-all'. Restart the daemon after a change.\n";
+    "# Options of 'shoal daemon --help-all'. Restart the daemon after a change.\n[daemon]\n";
 
 json call_daemon(const std::string& method, const json& arguments = json::object()) {
     return remote::RpcClient(remote::RpcAddress()).call(method, arguments);
@@ -42,7 +42,8 @@ bool daemon_answers() try {
     call_daemon("session-stats");
     return true;
 } catch (const Error& failure) {
-    if (failure.code() != ExitCode::kNoPeer) throw;
+    // A service that does not obey this user can run beside the user's own daemon.
+    if (failure.code() != ExitCode::kNoPeer && failure.error_number() != EPERM) throw;
     return false;
 }
 
@@ -181,8 +182,7 @@ std::string HostSetup::join() {
         fs::create_symlink(own_program(), program_link(), taken);
     }
     await([this]() -> std::string {
-        if (!is_daemon_in_fleet())
-            return "a daemon outside this fleet has the control port: stop it, and join again";
+        if (!is_daemon_in_fleet()) return "a daemon outside this fleet is running: stop it, and join again";
         const std::string failure = call_daemon("host-get").at("reportFailure");
         return failure.empty() ? "" : "the tracker has not heard from the host: " + failure;
     });
@@ -271,8 +271,9 @@ void HostSetup::remove_files() const {
     if (!remove_empty_tree(record_path_.parent_path())) return;  // other hosts share this home
     if (!fs::exists(OperatorFiles(fleet_path_).directory) && !(packaged_ && has_system_unit("shoal-tracker")))
         fs::remove(fleet_path_);
+    // Version 0.6.0 wrote only the first line.
     if (fs::exists(configuration_path()) &&
-        read_file(configuration_path(), kMaxSetupFile) == kEmptyConfiguration)
+        kEmptyConfiguration.starts_with(read_file(configuration_path(), kMaxSetupFile)))
         fs::remove(configuration_path());
     remove_program_link();
     for (const InstalledCopy& copy : installed_copies()) {

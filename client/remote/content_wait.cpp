@@ -15,6 +15,7 @@ using nlohmann::json;
 using std::chrono::milliseconds;
 
 json poll_content(const RpcAddress& daemon, const ContentWait& wait) {
+    std::string why = fmt::format("the daemon at {} is not reachable", daemon.name);
     try {
         return RpcClient(daemon).call("content-status", {{"name", wait.name}, {"release", wait.release}});
     } catch (const Refusal& refusal) {
@@ -26,8 +27,10 @@ json poll_content(const RpcAddress& daemon, const ContentWait& wait) {
         // It is stopping, or its proxy cannot reach it.
     } catch (const Error& error) {
         if (error.code() != ExitCode::kNoPeer) throw;
+        // The error names another user's daemon, if there is one.
+        if (daemon.name == RpcAddress().name) why = error.what();
     }
-    return {{"state", "waiting"}, {"why", fmt::format("the daemon at {} is not reachable", daemon.name)}};
+    return {{"state", "waiting"}, {"why", why}};
 }
 
 milliseconds time_until_deadline(const ContentWait& wait) {

@@ -6,6 +6,7 @@ add_library(shoal_common STATIC
   base/log.cpp
   base/rate_meter.cpp
   net/authorities.cpp
+  net/daemon_sockets.cpp
   net/host_and_port.cpp
   net/host_list.cpp
   net/interface_addresses.cpp
@@ -14,6 +15,7 @@ add_library(shoal_common STATIC
   net/kernel_routes.cpp
   net/resolve_name.cpp
   net/socket_address.cpp
+  net/socket_user.cpp
   net/tcp_health.cpp
   posix/child_process.cpp
   posix/control_groups.cpp
@@ -24,6 +26,7 @@ add_library(shoal_common STATIC
   posix/file_stamp.cpp
   posix/list_directory.cpp
   posix/live_lines.cpp
+  posix/local_user.cpp
   posix/lost_writes.cpp
   posix/mount_table.cpp
   posix/move_file.cpp

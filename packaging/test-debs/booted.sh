@@ -53,6 +53,8 @@ test_booted() {
     check "its package sets up nothing for the daemon" inside sh -c '[ ! -e /srv/shoal ] && [ ! -e /etc/shoal/daemon.toml ]'
     run_inside "cd /root/debs && apt install --yes ./shoal*.deb ./torrentgen*.deb" | short
     check "the daemon answers on loopback" inside shoal status
+    check "it refuses another user" as_other_user sh -c '! shoal status'
+    check "it obeys the group shoal-control" inside setpriv --reuid 1000 --regid 1000 --groups shoal-control shoal status
     run_inside "systemctl is-active shoal shoal-tracker; systemctl is-enabled shoal shoal-tracker"
     run_inside "systemctl show --property User,DynamicUser,ActiveState,SubState,StatusText shoal"
     check "shoal-tracker runs as a user of its own" inside grep -qE '^Uid:.6[1-5][0-9]{3}' "/proc/$(main_process shoal-tracker)/status"
@@ -62,8 +64,9 @@ test_booted() {
     step "Secrets"
     run_inside "install -d -m 700 /etc/credstore && umask 077 && echo s3cret > /etc/credstore/shoal-tracker.admin-token && echo fleet:pass > /etc/credstore/shoal.rpc-auth"
     run_inside "systemctl restart shoal-tracker shoal"
-    check "without credentials the daemon refuses" sh -c "! nsenter --target $leader --mount --net --pid --root shoal list"
-    check "with them it answers" inside env SHOAL_RPC_AUTH=fleet:pass shoal list
+    check "without credentials the port refuses" inside sh -c '! shoal list --rpc 127.0.0.1'
+    check "so does the socket, for another user" as_other_user sh -c '! shoal list'
+    check "with them it answers" as_other_user env SHOAL_RPC_AUTH=fleet:pass shoal list
     check "others cannot read them" inside setpriv --reuid 1000 --clear-groups sh -c '! cat /run/credentials/shoal.service/shoal.rpc-auth'
 
     step "A file through tracker and daemon, into a folder that others may read"

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <climits>
 #include <filesystem>
+#include <functional>
 #include <nlohmann/json.hpp>
 
 #include "client/daemon/rpc/arguments.hpp"
@@ -90,41 +91,63 @@ json channel_readiness(const FollowView& channel, int min_release) {
 }
 
 /// The torrents that `name` selects, in the order in which they were added.
-std::vector<TorrentView> torrents_named(const Engine& engine, const std::string& name) {
+std::vector<TorrentView> torrents_named(const Engine& engine, const std::string& name,
+                                        const std::optional<LocalUser>& reader) {
+    const auto is_visible = [&](const TorrentView& torrent) {
+        return !reader || reader->may_read(content_path_of(torrent));
+    };
     if (const std::string link = client::as_magnet(name); !link.empty()) {
-        if (const auto number = engine.find(client::parse_magnet(link).info_hash()))
-            return {engine.view(*number)};
+        const auto number = engine.find(client::parse_magnet(link).info_hash());
+        if (number && is_visible(engine.view(*number))) return {engine.view(*number)};
     }
     std::vector<TorrentView> by_name;
     std::vector<TorrentView> by_label;
     std::vector<TorrentView> by_prefix;
-    constexpr std::size_t kMinDigits = 4;
+    // Shorter prefixes would reveal the info-hash digit by digit, and that admits to the swarm.
+    const std::size_t min_digits = reader ? 40 : 4;
     const std::string prefix = lower_case(name);
     for (const TorrentNumber number : engine.torrents()) {
         const TorrentView torrent = engine.view(number);
-        if (std::to_string(number) == name) return {torrent};
+        if (std::to_string(number) == name && is_visible(torrent)) return {torrent};
         // All releases of a channel may have the same name.
         if (torrent.name == name && torrent.role != TorrentRole::kRelease) by_name.push_back(torrent);
         if (std::ranges::count(torrent.settings.labels, name) > 0) by_label.push_back(torrent);
-        if (prefix.size() >= kMinDigits && torrent.hash.starts_with(prefix)) by_prefix.push_back(torrent);
+        if (prefix.size() >= min_digits && torrent.hash.starts_with(prefix)) by_prefix.push_back(torrent);
     }
-    return !by_name.empty() ? by_name : !by_label.empty() ? by_label : by_prefix;
+    for (std::vector<TorrentView>* found : {&by_name, &by_label, &by_prefix}) {
+        std::erase_if(*found, std::not_fn(is_visible));
+        if (!found->empty()) return *found;
+    }
+    return {};
+}
+
+/// Reasons can quote trackers, other paths and the output of hooks.
+json without_details(json status) {
+    status.erase("info_hash");
+    if (status.contains("why"))
+        status["why"] = status.at("state") == "failed" ? "it has failed; the daemon's user can see why"
+                                                       : "it is not ready yet";
+    return status;
 }
 
 }  // namespace
 
-json content_status(const Engine& engine, const Channels& channels, const json& arguments) {
+json content_status(const Engine& engine, const Channels& channels, const json& arguments,
+                    const std::optional<LocalUser>& reader) {
     const std::string name = text_argument(arguments, "name").value_or("");
     if (name.empty()) throw Error(ExitCode::kUsage, "name", "is missing");
     const int min_release = number_argument(arguments, "release", 0, INT_MAX).value_or(0);
     for (const FollowView& channel : channels.followed()) {
         if (channel.channel != name) continue;
+        if (reader && !reader->may_read(std::filesystem::path(channel.folder) / "current")) continue;
         json status = channel_readiness(channel, min_release);
         status.update({{"channel", name}, {"release", channel.current}});
         if (channel.state == FollowState::kFetching) status["progress"] = channel.progress;
-        return status;
+        return reader ? without_details(status) : status;
     }
-    std::vector<TorrentView> found = torrents_named(engine, name);
+    std::vector<TorrentView> found = torrents_named(engine, name, reader);
+    if (found.empty() && reader)
+        return status_waiting("the daemon has no such torrent or channel that this user may read");
     if (found.empty()) return status_waiting("the daemon has no such torrent or channel yet");
     if (min_release > 0) return status_failed(ExitCode::kUsage, "only a channel has releases");
     if (!std::ranges::all_of(found, &TorrentView::displaced))
@@ -141,7 +164,7 @@ json content_status(const Engine& engine, const Channels& channels, const json& 
     status.update({{"name", torrent.name}, {"info_hash", torrent.hash}});
     if (torrent.has_metadata && torrent.left > 0 && torrent.size_wanted > 0)
         status["progress"] = 1 - static_cast<double>(torrent.left) / static_cast<double>(torrent.size_wanted);
-    return status;
+    return reader ? without_details(status) : status;
 }
 
 }  // namespace shoal::daemon

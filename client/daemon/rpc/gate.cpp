@@ -50,8 +50,7 @@ std::string_view after_scheme(std::string_view authorization, std::string_view s
     return authorization.substr(scheme.size() + 1);
 }
 
-bool authorized(const GateRules& rules, std::string_view authorization) {
-    if (rules.credentials.empty() && rules.token.empty()) return true;
+bool has_credentials(const GateRules& rules, std::string_view authorization) {
     if (!rules.token.empty()) {
         if (same_secret(after_scheme(authorization, "Bearer"), rules.token)) return true;
     }
@@ -60,33 +59,43 @@ bool authorized(const GateRules& rules, std::string_view authorization) {
     return given && same_secret(*given, rules.credentials);
 }
 
+bool is_obeyed(const GateRules& rules, const LocalUser& user) {
+    return user.id == rules.owner || user.id == 0 || (rules.group && user.is_member(*rules.group));
+}
+
 GateVerdict judge_sender(const GateRules& rules, const GateRequest& request) {
+    const bool has_secret = rules.has_secret();
     if (!rules.local_socket) {
         // A page that was rebound to us has no credentials: where those are needed, any name will do.
-        const bool open = rules.credentials.empty() && rules.token.empty();
-        if (open && !known_host(rules, request.host)) {
+        if (!has_secret && !known_host(rules, request.host)) {
             return {421,
                     "421: unknown host name; use the IP address, or allow the name with --rpc-host-name"};
         }
         if (from_a_web_page(request)) return {403, "403: web pages may not use the control port"};
     }
-    if (!authorized(rules, request.authorization))
-        return {401, "401: a valid user name and password, or a token, is required"};
-    return {};
+    if (has_credentials(rules, request.authorization)) return {};
+    // A proxy or a tunnel that the owner or root runs would make all of its clients look like them.
+    const bool knows_user = request.user && (rules.local_socket || !has_secret);
+    if (knows_user && is_obeyed(rules, *request.user)) return {};
+    if (has_secret) return {401, "401: a valid user name and password, or a token, is required", knows_user};
+    return {403,
+            "403: the daemon obeys only its own user, root and the group in its option rpc-group (for the "
+            "package, shoal-control); ask to be added to that group, or run your own daemon",
+            knows_user};
 }
 
 }  // namespace
 
 GateVerdict judge_rpc(const GateRules& rules, const GateRequest& request) {
     GateVerdict verdict = judge_sender(rules, request);
-    if (verdict.status != 200) return verdict;
+    if (verdict.status != 200 && !verdict.may_wait) return verdict;
     // Before the method: clients of Transmission ask for the session id with a GET.
     if (!same_secret(request.session_id, rules.session_id)) {
-        return {409,
-                "409: repeat the request with the header X-Transmission-Session-Id: " + rules.session_id};
+        return {409, "409: repeat the request with the header X-Transmission-Session-Id: " + rules.session_id,
+                verdict.may_wait};
     }
     if (request.method != "POST") return {405, "405: send a POST with a JSON body"};
-    return {};
+    return verdict;
 }
 
 GateVerdict judge_page(const GateRules& rules, const GateRequest& request) {

@@ -8,6 +8,7 @@
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/mirror_control.hpp"
+#include "common/posix/local_user.hpp"
 
 /// The methods of the protocol: arguments in, arguments of the answer out (null: none). What cannot be done
 /// throws Error.
@@ -39,7 +40,8 @@ nlohmann::json content_verify(const Engine& engine, AuditControl& audits, const 
 /// `content-status`: whether the torrent or channel `name` can be used, at `release` or later. The answer's
 /// `state` is "ready" with `path`, "waiting" with `why`, or "failed" with `why` and the exit `code`. Both
 /// `shoal wait` and the Python module poll it, so that they follow the same rules.
-nlohmann::json content_status(const Engine& engine, const Channels& channels,
-                              const nlohmann::json& arguments);
+/// @param reader  a user whom the daemon does not obey. Content that this user may not read seems absent.
+nlohmann::json content_status(const Engine& engine, const Channels& channels, const nlohmann::json& arguments,
+                              const std::optional<LocalUser>& reader);
 
 }  // namespace shoal::daemon

@@ -54,6 +54,7 @@ struct RpcCall::State {
     MirrorMethod mirror_method = nullptr;
     json arguments = json::object();
     json tag;
+    std::optional<LocalUser> reader;
     std::string failure;
     json result;
 
@@ -109,6 +110,11 @@ RpcCall::RpcCall(std::string_view body) : state_(std::make_unique<State>()) {
 
 RpcCall::~RpcCall() = default;
 
+bool RpcCall::restrict_to(const LocalUser& reader) {
+    state_->reader = reader;
+    return method() == kContentStatus;
+}
+
 void RpcCall::read_sources(const SourceReader& read) {
     if (method() == "torrent-add") state_->attempt([&] { State::read_source(state_->arguments, read); });
     if (method() != "torrents-add") return;
@@ -132,7 +138,7 @@ void RpcCall::run(Engine& engine, Channels& channels, MirrorControl* mirror, Aud
         else if (method() == kContentVerify && audits != nullptr)
             state_->result = content_verify(engine, *audits, state_->arguments);
         else if (state_->mirror_method == nullptr)
-            state_->result = content_status(engine, channels, state_->arguments);
+            state_->result = content_status(engine, channels, state_->arguments, state_->reader);
         else if (mirror != nullptr)
             state_->result = state_->mirror_method(*mirror, state_->arguments);
         else

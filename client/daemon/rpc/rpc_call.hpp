@@ -9,6 +9,7 @@
 #include "client/daemon/api/channels.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/mirror_control.hpp"
+#include "common/posix/local_user.hpp"
 
 namespace shoal::daemon {
 
@@ -29,6 +30,9 @@ class RpcCall {
     RpcCall& operator=(const RpcCall&) = delete;
     ~RpcCall();
 
+    /// For a user whom the daemon does not obey: limits the call to content that this user may read.
+    /// @return false if it is not `content-status`, and must not run
+    [[nodiscard]] bool restrict_to(const LocalUser& reader);
     /// Reads what `torrent-add` names by URL or path. Needs no engine and may take long.
     void read_sources(const SourceReader& read);
     /// On the engine's thread.

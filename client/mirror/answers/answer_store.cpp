@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/log.hpp"
+#include "common/posix/file_io.hpp"
 
 namespace shoal::mirror {
 namespace {
@@ -35,6 +36,8 @@ AnswerStore::~AnswerStore() = default;
 void AnswerStore::open() {
     auto database =
         std::make_unique<SQLite::Database>(file_.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
+    // It lists what this host has pulled. SQLite gives its log the same mode.
+    change_mode(file_, 0600);
     // Only one daemon uses a cache, and without shared memory a full disk cannot raise SIGBUS.
     database->exec("PRAGMA locking_mode = EXCLUSIVE");
     if (database->execAndGet("PRAGMA user_version").getInt() > kStoreVersion)

@@ -12,6 +12,7 @@
 #include "common/base/error.hpp"
 #include "common/base/version.hpp"
 #include "common/net/certificate_index.hpp"
+#include "common/net/socket_address.hpp"
 #include "common/posix/portable_runtime.hpp"
 #include "common/text/text.hpp"
 
@@ -108,7 +109,10 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     set(CURLOPT_URL, request_.url.c_str());
     set(CURLOPT_USERAGENT, ("shoal/" + std::string(version())).c_str());
     if (const auto proxy = proxy_setting(request_.route, request_.url)) set(CURLOPT_PROXY, proxy->c_str());
-    if (!request_.unix_socket.empty()) set(CURLOPT_UNIX_SOCKET_PATH, request_.unix_socket.c_str());
+    if (request_.unix_socket.starts_with('@'))
+        set(CURLOPT_ABSTRACT_UNIX_SOCKET, request_.unix_socket.c_str() + 1);
+    else if (!request_.unix_socket.empty())
+        set(CURLOPT_UNIX_SOCKET_PATH, request_.unix_socket.c_str());
     if (request_.compressed) set(CURLOPT_ACCEPT_ENCODING, "");
     trust(curl_.get(), authorities_of(request_));
     if (request_.netrc) set(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
@@ -145,6 +149,12 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     if (sink_.may_connect) {
         set(CURLOPT_OPENSOCKETFUNCTION, &Exchange::open_socket);
         set(CURLOPT_OPENSOCKETDATA, this);
+    }
+    if (sink_.check_local_server) {
+        set(CURLOPT_SOCKOPTFUNCTION, &Exchange::note_socket);
+        set(CURLOPT_SOCKOPTDATA, this);
+        set(CURLOPT_PREREQFUNCTION, &Exchange::check_server);
+        set(CURLOPT_PREREQDATA, this);
     }
     if (!sink_.stopped) return;
     set(CURLOPT_NOPROGRESS, 0L);
@@ -219,6 +229,30 @@ curl_socket_t Exchange::open_socket(void* self, curlsocktype, curl_sockaddr* to)
     const auto address = IpAddress::parse(host.substr(0, host.find('%')));  // without an IPv6 zone
     if (!address || !static_cast<Exchange*>(self)->sink_.may_connect(*address)) return CURL_SOCKET_BAD;
     return ::socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
+}
+
+int Exchange::note_socket(void* self, curl_socket_t socket, curlsocktype) {
+    static_cast<Exchange*>(self)->new_sockets_.push_back(socket);
+    return CURL_SOCKOPT_OK;
+}
+
+int Exchange::check_server(void* self, char* address, char*, int, int local_port) {
+    auto& exchange = *static_cast<Exchange*>(self);
+    const std::vector<curl_socket_t> sockets = std::exchange(exchange.new_sockets_, {});
+    const bool is_unix = !exchange.request_.unix_socket.empty();
+    const auto server = IpAddress::parse(address);
+    const bool is_local = is_unix || (server && (server->is_loopback() || server->is_unspecified()));
+    if (sockets.empty() || !is_local) return CURL_PREREQFUNC_OK;
+    const auto used = std::ranges::find_if(sockets, [&](curl_socket_t socket) {
+        return is_unix || local_endpoint(socket).value_or(Endpoint()).port == local_port;
+    });
+    try {
+        exchange.sink_.check_local_server(used == sockets.end() ? CURL_SOCKET_BAD : *used);
+        return CURL_PREREQFUNC_OK;
+    } catch (...) {
+        exchange.failed_ = std::current_exception();
+        return CURL_PREREQFUNC_ABORT;
+    }
 }
 
 HttpHead Exchange::finish(CURLcode result) {

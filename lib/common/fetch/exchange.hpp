@@ -5,6 +5,7 @@
 #include <exception>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/fetch/http_request.hpp"
 #include "common/net/libcurl.hpp"
@@ -36,6 +37,8 @@ class Exchange {
     static std::size_t take_body(const char* data, std::size_t, std::size_t size, void* self);
     static int check_stop(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t);
     static curl_socket_t open_socket(void* self, curlsocktype, curl_sockaddr* to);
+    static int note_socket(void* self, curl_socket_t socket, curlsocktype);
+    static int check_server(void* self, char* address, char*, int, int local_port);
 
     HttpRequest request_;
     HttpSink sink_;
@@ -43,6 +46,7 @@ class Exchange {
     std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, libcurl().slist_free_all};
     std::array<char, CURL_ERROR_SIZE> detail_{};
     HttpHead head_;
+    std::vector<curl_socket_t> new_sockets_;  ///< libcurl may try several addresses at once
     bool head_given_ = false;
     bool enough_ = false;        ///< the sink wants no more
     std::exception_ptr failed_;  ///< of the sink: libcurl is C, and must not be thrown through

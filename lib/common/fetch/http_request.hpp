@@ -34,10 +34,10 @@ struct HttpRequest {
     bool redirects = true;                                ///< followed, to http and https only
     std::string source;                                   ///< own address that it comes from; empty: any
     Route route = Route::kFile;                           ///< decides on the proxy
-    std::string unix_socket;                ///< the path to connect to instead of the URL's host; empty: none
-    bool compressed = false;                ///< accepts a compressed answer, and decodes it
-    bool expect_continue = false;           ///< lets the server refuse a large body before it is sent
-    bool may_be_silent = false;             ///< disables `idle_timeout`
+    std::string unix_socket;       ///< a path or "@NAME" to use instead of the URL's host; may be empty
+    bool compressed = false;       ///< accepts a compressed answer, and decodes it
+    bool expect_continue = false;  ///< lets the server refuse a large body before it is sent
+    bool may_be_silent = false;    ///< disables `idle_timeout`
     std::chrono::seconds idle_timeout{20};  ///< while the server sends nothing
     std::chrono::milliseconds connect_timeout = std::chrono::seconds(10);
     std::chrono::milliseconds timeout{0};            ///< for the whole request; zero: none
@@ -90,11 +90,14 @@ struct HttpSink {
     std::function<bool()> stopped;
     /// Called before each connection, also after a redirect; false: this address is not connected to.
     std::function<bool(const IpAddress&)> may_connect;
+    /// Called with each new Unix or loopback connection before the request is sent. It may throw to refuse
+    /// it.
+    std::function<void(int socket)> check_local_server;
 };
 
 /// One request; the answer is returned whatever its status is. Throws Error: kUsage for what is no URL,
 /// kNoPeer where the server cannot be reached, stops sending or breaks off, kInterrupted once `stopped` says
-/// so, kFailed for all else (TLS, too many redirects). What `head` and `body` throw comes through.
+/// so, kFailed for all else (TLS, too many redirects). What the sink throws comes through.
 /// Except for kInterrupted, the Error is a TransferError.
 HttpHead send(const HttpRequest& request, const HttpSink& sink);
 

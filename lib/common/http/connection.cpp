@@ -31,6 +31,7 @@ constexpr std::size_t kMostFrames = 32;
 template <class Stream>
 void Connection<Stream>::join_worker() {
     buffers_ = worker_.lend_buffers();
+    if constexpr (!Stream::kTls) buffers_->storage.socket = stream_.descriptor();
     worker_.add(*this);
 }
 

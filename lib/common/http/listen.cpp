@@ -4,7 +4,6 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -32,7 +31,7 @@ constexpr int kBacklog = 4096;  // the kernel lowers it to net.core.somaxconn
         advice = "IPv6 is not available, so listen on an IPv4 address";
     }
     throw Error(ExitCode::kFailed, fmt::format("cannot listen on {}", endpoint.to_string()),
-                std::generic_category().message(error_number), advice);
+                std::generic_category().message(error_number), advice, error_number);
 }
 
 class Socket {
@@ -99,12 +98,9 @@ int listen_on_path(const std::filesystem::path& path) {
         throw Error(ExitCode::kFailed, fmt::format("cannot listen on {}", path.string()),
                     std::generic_category().message(number), advice);
     };
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
     const std::string name = path.string();
-    if (name.size() >= sizeof address.sun_path) fail_on_path(ENAMETOOLONG, "choose a shorter path");
-    std::memcpy(address.sun_path, name.data(), name.size());
-    const auto* generic = reinterpret_cast<const sockaddr*>(&address);
+    const auto address = SocketAddress::of_unix(name);
+    if (!address) fail_on_path(ENAMETOOLONG, "choose a shorter path");
     const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0) fail_on_path(errno, "");
     // Nobody answers: left behind. Anything else at that name is not ours to remove, and Linux says of a file
@@ -112,10 +108,10 @@ int listen_on_path(const std::filesystem::path& path) {
     std::error_code ignored;
     const bool is_socket =
         std::filesystem::symlink_status(path, ignored).type() == std::filesystem::file_type::socket;
-    if (is_socket && ::connect(fd, generic, sizeof address) != 0 && errno == ECONNREFUSED)
+    if (is_socket && ::connect(fd, address->get(), address->size()) != 0 && errno == ECONNREFUSED)
         ::unlink(name.c_str());
     const mode_t before = ::umask(S_IXUSR | S_IXGRP | S_IRWXO);
-    const bool bound = ::bind(fd, generic, sizeof address) == 0;
+    const bool bound = ::bind(fd, address->get(), address->size()) == 0;
     const int number = errno;
     ::umask(before);
     if (!bound || ::listen(fd, kBacklog) != 0) {

@@ -15,7 +15,8 @@ namespace shoal::http {
 int listen_on(Endpoint& endpoint, bool first);
 
 /// The same on a unix socket at `path`, for its owner and group only. What a program that crashed left there
-/// is replaced. Throws Error (kFailed).
+/// is replaced. A path that begins with '@' is an abstract name, to which everyone can connect. Throws Error
+/// (kFailed).
 int listen_on_path(const std::filesystem::path& path);
 
 }  // namespace shoal::http

@@ -53,6 +53,7 @@ class PlainStream {
     void close();
     /// Gives up the socket without closing it. No operation may be pending.
     FileDescriptor release();
+    [[nodiscard]] int descriptor() const { return fd_; }
 
     static constexpr bool kTls = false;
 

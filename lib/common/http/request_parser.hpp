@@ -29,6 +29,7 @@ struct RequestStorage {
     std::vector<Header> headers;
     int version = 11;  ///< 10 or 11
     bool expects_continue = false;
+    int socket = -1;  ///< as in Request
 
     void clear();
     /// Views into this storage, as far as the message has been read.

@@ -1,7 +1,10 @@
 #include "common/net/socket_address.hpp"
 
+#include <sys/un.h>
+
 #include <array>
 #include <cerrno>
+#include <cstddef>
 #include <cstdint>
 #include <cstring>
 
@@ -23,6 +26,18 @@ SocketAddress::SocketAddress(const Endpoint& endpoint) : size_(sizeof(sockaddr_i
         std::memcpy(&address.sin_addr, raw.data(), raw.size());
         std::memcpy(&storage_, &address, sizeof address);
     }
+}
+
+std::optional<SocketAddress> SocketAddress::of_unix(std::string_view name) {
+    sockaddr_un address{};
+    if (name.size() >= sizeof address.sun_path) return std::nullopt;
+    address.sun_family = AF_UNIX;
+    name.copy(address.sun_path, name.size());
+    if (name.starts_with('@')) address.sun_path[0] = '\0';
+    SocketAddress result;
+    std::memcpy(&result.storage_, &address, sizeof address);
+    result.size_ = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
+    return result;
 }
 
 Endpoint to_endpoint(const sockaddr_storage& storage) {

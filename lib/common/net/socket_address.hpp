@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <optional>
+#include <string_view>
 
 #include "common/net/ip_address.hpp"
 
@@ -13,13 +14,17 @@ namespace shoal {
 class SocketAddress {
   public:
     explicit SocketAddress(const Endpoint& endpoint);
+    /// A Unix socket's path, or '@' and its abstract name. Nothing if that is too long.
+    static std::optional<SocketAddress> of_unix(std::string_view name);
 
     [[nodiscard]] const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage_); }
     [[nodiscard]] socklen_t size() const { return size_; }
 
   private:
+    SocketAddress() = default;
+
     sockaddr_storage storage_{};
-    socklen_t size_;
+    socklen_t size_ = 0;
 };
 
 /// The other way; of another family than IPv4 and IPv6 an empty Endpoint.

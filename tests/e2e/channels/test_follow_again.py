@@ -13,7 +13,7 @@ OPTIONS = ("folder", "place", "labels", "check", "onSwitch", "hookTimeout")
 class FollowAgain(FollowingCase):
     def setUp(self):
         super().setUp()
-        self.machine = Machine(self, "one")
+        self.machine = Machine(self, "one", "--rpc-group", "nogroup")
         self.check = self.script("check", 'test "$SHOAL_HOOK_RELEASE" != 2')
         self.machine.follow("--check", self.check, "--on-switch", "/bin/true a", "--hook-timeout", "5m", "--label", "a", "--place", "exchange")
         self.expected = dict(zip(OPTIONS, (str(self.machine.to), "exchange", ["a"], str(self.check), "/bin/true a", 300)))

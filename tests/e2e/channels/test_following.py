@@ -54,7 +54,7 @@ class Following(FollowingCase):
         self.assertEqual((self.folder / "releases").read_text(), "1\n3\n")
 
     def test_only_who_has_the_daemons_rights_has_it_run_programs(self):
-        machine = Machine(self, "one")
+        machine = Machine(self, "one", "--rpc-group", "nogroup")
         self.folder.chmod(0o755)
         other = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"]
         done = run([*other, program("shoal"), "follow", self.folder / "camera-latest.channel", "--to", machine.to, "--rpc", machine.rpc,

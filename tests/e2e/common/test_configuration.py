@@ -5,6 +5,7 @@ import pathlib
 import re
 import unittest
 
+from shoal_testing import programs
 from shoal_testing.case import ProgramTest
 from shoal_testing.certificates import make_certificate
 from shoal_testing.processes import run
@@ -55,8 +56,8 @@ class EveryProgram(ConfigurationTest):
         for name, text, says in (
                 ("torrentgen", "[create]\npiece_size = '1MiB'\n",
                  "a.toml:2: there is no option 'piece_size': did you mean 'piece-size'?"),
-                ("torrentgen", "piece-size = '1MiB'\n",
-                 "a.toml:1: there is no option 'piece-size': move it to the table [create]"),
+                ("torrentgen", "no-announce = true\n",
+                 "a.toml:1: there is no option 'no-announce': move it to the table [edit]"),
                 ("torrentgen", "[crate]\n", "a.toml:1: there is no command 'crate': did you mean [create]?"),
                 ("shoal-tracker", "\nintervall = '30s'\n",
                  "a.toml:2: there is no option 'intervall': did you mean 'interval'?"),
@@ -66,22 +67,52 @@ class EveryProgram(ConfigurationTest):
                  "a.toml:3: there is no option 'limit-upp': did you mean 'limit-up'?"),
                 ("shoal", "[seed]\nwatch-dir = 'x'\n",
                  "a.toml:2: there is no option 'watch-dir': move it to the table [daemon]"),
-                ("shoal", "limit-up = '1MB/s'\n",
-                 "a.toml:1: there is no option 'limit-up': move it to the table [seed]"),
+                ("shoal", "watch-dir = 'x'\n",
+                 "a.toml:1: there is no option 'watch-dir': move it to the table [daemon]"),
                 ("shoal", "[deamon]\n", "a.toml:1: there is no command 'deamon': did you mean [daemon]?")):
             with self.subTest(text=text):
                 self.write("a.toml", text)
-                if name == "shoal-tracker":
-                    self.assertEqual(self.refusal(name, *COMMANDS[name][0]), says)
-                    continue
-                done = self.run_it(name, *COMMANDS[name][0], "--config", "a.toml")
-                self.assertEqual(done.stderr.splitlines()[0], f"{name}: warning: " + says.replace("': ", "', so it is ignored: "))
-                self.assertEqual(done.returncode, self.run_it(name, *COMMANDS[name][0]).returncode)
+                self.assertEqual(self.refusal(name, *COMMANDS[name][0]), says)
 
-    def test_the_daemons_check_refuses_unknown_keys(self):
-        self.write("a.toml", "[daemon]\nlimit-upp = '1MB/s'\n")
-        self.assertEqual(self.refusal("shoal", "daemon", "--check-config"),
-                         "a.toml:2: there is no option 'limit-upp': did you mean 'limit-up'?")
+    def test_an_empty_value_is_refused(self):
+        for name, key, value in (("torrentgen", "exclude", "[]"), ("shoal-tracker", "key-file", "''"), ("shoal-tracker", "fleet", "' '"),
+                                 ("shoal", "peers-from", "[]"), ("shoal", "peers-from", "''"), ("shoal", "fleet", "''")):
+            with self.subTest(key=key, value=value):
+                arguments, table = COMMANDS[name]
+                self.write("a.toml", f"{table or chr(10)}{key} = {value}\n")
+                self.assertEqual(self.refusal(name, *arguments), f"a.toml:2: '{key}' is empty: give it a value, or remove the line")
+
+    def test_a_variable_that_would_open_a_service_is_refused(self):
+        daemon, tracker = ("shoal", "daemon", "--state-dir", "state"), ("shoal-tracker", "--db", ":memory:")
+        for command, variable, value, says in (
+                (daemon, "SHOAL_DAEMON_PEERS_FROM", "", "the variable is empty"), (daemon, "SHOAL_FLEET", "", "the variable is empty"),
+                (daemon, "SHOAL_DAEMON_RPC_TOKEN_FILE", "", "the variable is empty"), (tracker, "SHOAL_TRACKER_KEY_FILE", "", "the variable is empty"),
+                (daemon, "SHOAL_DAEMON_PEER_FROM", "10.0.0.0/8", "did you mean SHOAL_DAEMON_PEERS_FROM?"),
+                (tracker, "SHOAL_TRACKER_ALLOWLIST", "content", "did you mean SHOAL_TRACKER_ALLOW_LIST?")):
+            with self.subTest(variable):
+                done = self.run_it(*command, environment={variable: value})
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertRegex(done.stderr, f"{variable}: .*{re.escape(says)}")
+        of_others = {"SHOAL_TRACKER_PORT": "tcp://10.0.0.1:6969", "SHOAL_TRACKER_SERVICE_HOST": "10.0.0.1", "SHOAL_TRACKER_SERVICE_PORT": "6969",
+                     "SHOAL_TRACKER_PORT_6969_TCP": "tcp://10.0.0.1:6969", "SHOAL_TRACKER_URL": "http://tracker", "SHOAL_TRACKER_VERSION": "1",
+                     "SHOAL_TRACKER_INTERVAL": ""}
+        self.assertEqual(self.run_it(*tracker, "--check-config", environment=of_others).returncode, 0)
+
+    def test_the_daemon_does_not_start_with_an_unknown_key(self):
+        self.write("a.toml", "[daemon]\npeers_from = ['10.0.0.0/28']\n")
+        self.assertEqual(self.refusal("shoal", "daemon", "--state-dir", "state"),
+                         "a.toml:2: there is no option 'peers_from': did you mean 'peers-from'?")
+
+    def test_a_faulty_reload_keeps_the_settings(self):
+        setting = f"rpc-token-file = '{self.write('token', 'a-long-token', 0o600)}'\n"
+        config = self.write("a.toml", setting)
+        daemon = self.enterContext(programs.Daemon(self.folder / "state", None, "--config", config))
+        for text, line in (("[deamon]\n" + setting, 1), ("[daemon]\n[dht-node]\n" + setting, 3), ("\n" + setting.replace("-", "_", 1), 2),
+                           ("rpc-token-file = ''\n", 1)):
+            self.write("a.toml", text)
+            daemon.reload()
+            self.assertIn(f"a.toml:{line}: ", daemon.next_line("reload failed"))
+            self.assertEqual(daemon.request("/metrics").status, 401)
 
     def test_values_of_the_wrong_kind_are_named_with_their_line(self):
         for name, text, says in (
@@ -177,6 +208,7 @@ class Daemon(ConfigurationTest):
                 (["--download-dir", ""], 2, "--download-dir: the value is empty"),
                 (["--watch-dir", ""], 2, "--watch-dir: the value is empty"),
                 (["--rpc-socket", ""], 2, "--rpc-socket: the value is empty"),
+                (["--rpc-group", "no-such-group"], 2, "--rpc-group: there is no group 'no-such-group'"),
                 (["--rpc-auth", ""], 2, "--rpc-auth: the value is empty"),
                 (["--rpc-auth", ":"], 2, "user and password: one of them is empty"),
                 (["--rpc-auth-file", ""], 2, "--rpc-auth-file: the value is empty"),

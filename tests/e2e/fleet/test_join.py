@@ -80,6 +80,18 @@ class Join(unittest.TestCase):
         self.assert_nothing_remains(late)
         self.assertEqual(self.table(), [])
 
+    def test_options_apply_without_a_table_and_credentials_lock_nobody_out(self):
+        host, = self.start(1)
+        options = f"rpc-listen = '0.0.0.0:9091'\\nrpc-token-file = '{HOME}/token'\\n"
+        for machine in (host, self.origin):
+            run(as_user("sh", "-c", f"umask 077; echo a-long-token >{HOME}/token"), machine, check=True)
+        run(as_user("sh", "-c", f'mkdir -p {HOME}/.config/shoal; printf "{options}" >{HOME}/.config/shoal/daemon.toml'), host, check=True)
+        self.join("node1")
+        self.shoal("list", "--rpc", host.address, code=2)
+        self.shoal("list", "--rpc", host.address, "--rpc-token-file", f"{HOME}/token")
+        self.shoal("fleet", "leave", "--hosts", "node1")
+        wait_until(lambda: not host.processes(), "the daemon ends")
+
     def test_content_is_deleted_only_on_request(self):
         host, = self.start(1)
         place = ("--dir", f"{DISK}/content")

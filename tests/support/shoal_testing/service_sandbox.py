@@ -34,6 +34,8 @@ def prefix(kind, home, *settings, boot=None, host=None):
     `settings` are further lines of the unit, and `boot` is a file to show as the boot's identifier. The paths are those of `host`.
     """
     (host or subprocess).run(["chown", "-R", "--from=0", f"{user_of(kind)}:{user_of(kind)}", home], check=True)
+    # Commands trust the owner of the unit's RuntimeDirectory=.
+    (host or subprocess).run(["mount", "-t", "tmpfs", "-o", f"uid={user_of(kind)},mode=750,X-mount.mkdir", "none", "/run/shoal"], check=True)
     return (sys.executable, "-I", __file__, *(f"--set={line}" for line in settings), *([f"--boot={boot}"] if boot else []), kind, home)
 
 

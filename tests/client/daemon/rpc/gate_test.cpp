@@ -10,6 +10,7 @@ namespace {
 GateRules rules() {
     GateRules rules;
     rules.session_id = "id";
+    rules.owner = 1000;
     return rules;
 }
 
@@ -18,6 +19,7 @@ GateRequest request() {
     request.method = "POST";
     request.host = "127.0.0.1:9091";
     request.session_id = "id";
+    request.user = LocalUser{1000, {100}};
     return request;
 }
 
@@ -88,6 +90,34 @@ TEST(Gate, WantsTheCredentialsBeforeTheSessionId) {
     EXPECT_EQ(judge_rpc(secret, asked).status, 200) << "who has the credentials may call it by any name";
     asked.authorization = "";
     EXPECT_EQ(judge_rpc(secret, asked).status, 401);
+}
+
+TEST(Gate, ObeysTheOwnerRootAndTheGroup) {
+    GateRules grouped = rules();
+    grouped.group = 50;
+    GateRequest asked = request();
+    for (const LocalUser& user : {LocalUser{1000, {}}, LocalUser{0, {}}, LocalUser{1001, {100, 50}}}) {
+        asked.user = user;
+        EXPECT_EQ(judge_rpc(grouped, asked).status, 200) << user.id;
+    }
+    asked.user = LocalUser{1001, {0, 100}};
+    EXPECT_EQ(judge_rpc(grouped, asked).status, 403);
+    EXPECT_TRUE(judge_rpc(grouped, asked).may_wait);
+    asked.user.reset();
+    EXPECT_EQ(judge_rpc(grouped, asked).status, 403);
+    EXPECT_FALSE(judge_rpc(grouped, asked).may_wait);
+}
+
+TEST(Gate, TheOwnerNeedsNoCredentialsOnTheSocket) {
+    GateRules secret = rules();
+    secret.token = "t0ken";
+    secret.local_socket = true;
+    GateRequest asked = request();
+    EXPECT_EQ(judge_rpc(secret, asked).status, 200);
+    asked.user = LocalUser{1001, {}};
+    EXPECT_EQ(judge_rpc(secret, asked).status, 401);
+    asked.authorization = "Bearer t0ken";
+    EXPECT_EQ(judge_rpc(secret, asked).status, 200);
 }
 
 TEST(Gate, TakesOnlyTheRightVerb) {
