@@ -19,14 +19,19 @@ from __future__ import annotations
 
 import base64
 import collections
+import contextlib
 import hashlib
 import http.client
+import ipaddress
 import json
 import logging
 import os
 import pathlib
 import socket
+import stat
+import struct
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -141,6 +146,62 @@ class _UnixConnection(http.client.HTTPConnection):
         self.sock.connect(self._path)
 
 
+def _unix_user(connection: socket.socket) -> int:
+    return int(struct.unpack("iII", connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))[1])
+
+
+def _tcp_user(connection: socket.socket) -> Optional[int]:
+    """Returns the user at the other end of a loopback connection, or that of the listener if it has not been accepted yet."""
+    def endpoint(text: str) -> tuple[str, int]:
+        digits, port = text.split(":")
+        address = ipaddress.ip_address(b"".join(struct.pack("I", int(digits[i:i + 8], 16)) for i in range(0, len(digits), 8)))
+        return str(getattr(address, "ipv4_mapped", None) or address), int(port, 16)
+
+    client, server = ((host.removeprefix("::ffff:"), port) for host, port, *_ in (connection.getsockname(), connection.getpeername()))
+    listeners = set()
+    for name in ("tcp", "tcp6"):
+        with contextlib.suppress(FileNotFoundError), open(f"/proc/thread-self/net/{name}", encoding="ascii") as table:
+            for row in map(str.split, table):
+                if not row[1].endswith(f":{server[1]:04X}") or row[9] == "0":  # without an inode, the user is reported as root
+                    continue
+                if (endpoint(row[1]), endpoint(row[2])) == (server, client):
+                    return int(row[7])
+                if row[3] == "0A" and endpoint(row[1])[0] in (server[0], "0.0.0.0", "::"):
+                    listeners.add(int(row[7]))
+    return listeners.pop() if len(listeners) == 1 else None
+
+
+def _daemon_sockets(kinds: tuple[str, ...]) -> list[tuple[int, str]]:
+    """Returns the user and the address of each daemon on this host. Anyone can bind such a name, so the kernel is asked for the user."""
+    found = []
+    rows = [line.split() for line in pathlib.Path("/proc/thread-self/net/unix").read_text("ascii", "replace").split("\n")]
+    for name in (row[7] for kind in kinds for row in rows if len(row) == 8 and row[3] == "00010000" and row[7].startswith(f"@shoal/{kind}/")):
+        with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as probe, contextlib.suppress(OSError):
+            probe.setblocking(False)
+            probe.connect("\0" + name[1:])
+            found.append((_unix_user(probe), "\0" + name[1:]))
+    return found
+
+
+def _is_trusted(user: int) -> bool:
+    """This process's user, root, a system account, or the user of the packaged service."""
+    import pwd  # only Unix has it
+
+    with contextlib.suppress(KeyError):
+        if user < 1000 and pwd.getpwuid(user).pw_shell.endswith(("/nologin", "/false")):
+            return True
+    return user in (os.geteuid(), 0) or (os.path.exists("/run/shoal") and os.stat("/run/shoal").st_uid == user)
+
+
+def _is_users_place(path: str, user: int) -> bool:
+    """Whether the way to the socket leads through a directory that root or this process's user has given to `user`."""
+    whole = pathlib.Path(path).absolute()
+    for step in [*reversed(whole.parents), whole]:
+        if (owner := step.lstat().st_uid) not in (os.geteuid(), 0):
+            return owner == user and not step.parent.stat().st_mode & stat.S_IWOTH
+    return False
+
+
 class _Server:
     """One HTTP server: an address, and what proves who asks."""
 
@@ -167,34 +228,89 @@ class _Server:
             return http.client.HTTPSConnection(self._host, self._port, timeout=self._timeout)
         return http.client.HTTPConnection(self._host, self._port, timeout=self._timeout)
 
+    def _open(self, cleanup: contextlib.ExitStack) -> http.client.HTTPConnection:
+        connection = self._connect()
+        cleanup.callback(connection.close)
+        return connection
+
     def send(self, method: str, path: str, body: Optional[bytes] = None,
              headers: Optional[Mapping[str, str]] = None) -> tuple[int, http.client.HTTPMessage, bytes]:
-        connection = self._connect()
+        cleanup = contextlib.ExitStack()
         try:
+            connection = self._open(cleanup)
             connection.request(method, path, body, {**self.headers, **(headers or {})})
             answer = connection.getresponse()
             return answer.status, answer.headers, answer.read()
         except (OSError, http.client.HTTPException) as failure:
             raise Unreachable(f"{self.address}: {failure or type(failure).__name__}: check that the server is running") from failure
         finally:
-            connection.close()
+            cleanup.close()
+
+
+class _DaemonServer(_Server):
+    """Finds a daemon on this host, and checks whose it is, by the same rules as the commands."""
+
+    def __init__(self, address: str, headers: dict[str, str], timeout: float) -> None:
+        super().__init__("127.0.0.1" if address == "local" else address, 9091, headers, timeout)
+        self.address = address
+        self._user: Optional[int] = None  # whose socket was found or named
+        if address.startswith("unix:@"):
+            import pwd  # only Unix has it
+
+            name = address.removeprefix("unix:@")
+            try:
+                self._user = int(name) if name.isdecimal() else pwd.getpwnam(name).pw_uid
+            except KeyError:
+                raise ShoalError(f"{address}: there is no such user") from None
+
+    def _find_socket(self) -> str:
+        if self.address != "local" and self._user is None:
+            return ""
+        found = _daemon_sockets(("default",) if self.address == "local" else ("default", "extra"))
+        if self._user is None:
+            self._user = min((user for user, _ in found if _is_trusted(user)), key=lambda user: (user != os.geteuid(), user), default=None)
+        name = next((name for user, name in found if user == self._user), "")
+        if not name and self._user is not None:
+            raise Unreachable(f"{self.address}: the daemon is not running")
+        return name
+
+    def _open(self, cleanup: contextlib.ExitStack) -> http.client.HTTPConnection:
+        if sys.platform != "linux":
+            return super()._open(cleanup)
+        name = self._find_socket()
+        connection = _UnixConnection(name, self._timeout) if name else self._connect()
+        cleanup.callback(connection.close)
+        connection.connect()
+        if connection.sock.family == socket.AF_UNIX:
+            user: Optional[int] = _unix_user(connection.sock)
+        elif ipaddress.ip_address(connection.sock.getpeername()[0].removeprefix("::ffff:")).is_loopback:
+            user = _tcp_user(connection.sock)
+        else:
+            return connection
+        if user is None:
+            raise Unreachable(f"{self.address}: cannot find out which user listens there")
+        is_path = not name and self.address.startswith("unix:")
+        if user == self._user if name else _is_trusted(user) or (is_path and _is_users_place(self.address.removeprefix("unix:"), user)):
+            return connection
+        why = f"{self.address}: belongs to another user, so nothing was sent: to use that user's daemon, pass the address unix:@{user}"
+        raise Unreachable(why) if self.address == "local" else Refused(why, http.HTTPStatus.FORBIDDEN)
 
 
 class Daemon:
     """A client of one `shoal daemon`.
 
-    address: HOST or HOST:PORT (default port 9091), unix:PATH, or a URL
+    address: HOST or HOST:PORT (default port 9091), unix:PATH, unix:@USER, or a URL; "local" is your own daemon, or else the service's
     user, password, token: the daemon's credentials, if it has any; the token takes precedence
     timeout: for each request, in seconds
     """
 
-    def __init__(self, address: str = "127.0.0.1", *, user: str = "", password: str = "", token: str = "", timeout: float = 30) -> None:
+    def __init__(self, address: str = "local", *, user: str = "", password: str = "", token: str = "", timeout: float = 30) -> None:
         headers = {}
         if token:
             headers["Authorization"] = f"Bearer {token}"
         elif user:
             headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
-        self._server = _Server(address, 9091, headers, timeout)
+        self._server = _DaemonServer(address, headers, timeout)
         self._session = ""
 
     def add(self, source: Union[str, os.PathLike[str]], *, folder: str = "", labels: Iterable[str] = (), paused: bool = False,
@@ -374,7 +490,7 @@ def wait(name: Union[str, os.PathLike[str]], timeout: Optional[float] = None, *,
     request = {"name": _name_for_daemon(label), "release": release}
     if daemon is None:
         user, _, password = os.environ.get("SHOAL_RPC_AUTH", "").partition(":")
-        daemon = Daemon(os.environ.get("SHOAL_RPC") or "127.0.0.1", user=user, password=password, timeout=10)
+        daemon = Daemon(os.environ.get("SHOAL_RPC") or "local", user=user, password=password, timeout=10)
     interval, reported = 0.05, ""
     while True:
         try:
@@ -385,6 +501,8 @@ def wait(name: Union[str, os.PathLike[str]], timeout: Optional[float] = None, *,
                     raise Refused(f"{daemon._server.address}: this daemon does not support shoal.wait: upgrade and restart it") from None
                 raise
             status = {"state": "waiting", "why": f"the daemon at {daemon._server.address} is not reachable"}
+            if daemon._server.address == "local":
+                status["why"] = str(failure)  # which names another user's daemon, if there is one
         if status["state"] == "ready":
             return str(status["path"])
         why = status["why"]
