@@ -95,7 +95,7 @@ std::vector<Endpoint> usable_endpoints(std::vector<Endpoint> endpoints) {
 /// As many torrents as there are files to open for. Each has its lock, a file that it writes and a few
 /// connections. Those that have just ended still have theirs.
 std::size_t fitting_torrents() {
-    constexpr std::size_t kOwn = 56;  // of the session, the state, the control port and announces
+    constexpr std::size_t kOwn = 60;  // of the session, the state, the control port and announces
     constexpr std::size_t kEach = 8;
     return jobs_within_open_files(kOwn, kEach);
 }

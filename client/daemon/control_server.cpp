@@ -11,6 +11,7 @@
 #include "common/base/log.hpp"
 #include "common/http/server.hpp"
 #include "common/net/daemon_sockets.hpp"
+#include "common/net/socket_address.hpp"
 #include "common/net/socket_user.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/ceiling.hpp"
@@ -83,28 +84,7 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
       metrics_(std::move(metrics)),
       unix_socket_(options.unix_socket),
       rules_(options.rules) {
-    const bool is_default = options.is_default && !has_default_daemon(options.rules.owner);
-    if (!options.listen.empty()) {
-        http::ServerOptions tcp = server_options();
-        tcp.listen = options.listen;
-        try {
-            add_rpc_server(tcp, false);
-        } catch (const Error& failure) {
-            // Commands would not find a second daemon of this user.
-            if (!options.is_port_optional || !is_default || failure.error_number() != EADDRINUSE) throw;
-            log::warning("the default port is taken, so clients of Transmission need one from --rpc-listen",
-                         {{"port", options.listen.front().to_string()}});
-        }
-    }
-    http::ServerOptions local = server_options();
-    local.listen_paths.emplace_back(unix_socket_.empty() ? new_daemon_socket_name(is_default)
-                                                         : unix_socket_.string());
-    if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
-    add_rpc_server(local, true);
-    if (servers_.size() == 1 && unix_socket_.empty())
-        log::info("control socket", {{"path", local.listen_paths.front().string()}});
-    // The daemon need not be a member of the group, so it cannot give it the file. Each caller is checked.
-    if (!unix_socket_.empty() && options.rules.group) change_mode(unix_socket_, 0666);
+    open_rpc_server(options);
     if (!options.metrics.empty()) {
         http::ServerOptions pages = server_options();
         pages.threads = 1;
@@ -125,22 +105,33 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
     }
 }
 
-void ControlServer::add_rpc_server(http::ServerOptions options, bool local_socket) {
-    options.body_limit_of = [this, local_socket](const http::Request& q) {
-        return body_limit(q, local_socket);
-    };
+void ControlServer::open_rpc_server(const ControlOptions& options) {
+    const bool is_default = options.is_default && !has_default_daemon(options.rules.owner);
+    const std::string socket =
+        unix_socket_.empty() ? new_daemon_socket_name(is_default) : unix_socket_.string();
+    if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
+    http::ServerOptions rpc = server_options();
+    rpc.listen = options.listen;
+    rpc.listen_paths = {socket};
+    rpc.body_limit_of = [this](const http::Request& q) { return body_limit(q); };
     // Who is not let in hears that, and not how large a body may be.
-    options.on_refusal = [this, local_socket](const http::Request& q, http::Response& a) {
-        if (a.status != kTooLarge) return;
-        const GateRules now = rules(local_socket);
-        GateRequest asked = gate_request_with_user(q, now);
-        asked.method = "GET";
-        if (const GateVerdict verdict = judge_page(now, asked); verdict.status != 200)
-            refuse(verdict, now, true, a);
+    rpc.on_refusal = [this](const http::Request& q, http::Response& a) {
+        if (a.status == kTooLarge && body_limit(q) != kMaxBody) answer(q, a);
     };
-    servers_.push_back(std::make_unique<http::Server>(
-        std::move(options),
-        [this, local_socket](const http::Request& q, http::Response& a) { answer(q, a, local_socket); }));
+    const http::Handler handler = [this](const http::Request& q, http::Response& a) { answer(q, a); };
+    try {
+        servers_.push_back(std::make_unique<http::Server>(rpc, handler));
+    } catch (const Error& failure) {
+        // Commands would not find a second daemon of this user.
+        if (!options.is_port_optional || !is_default || failure.error_number() != EADDRINUSE) throw;
+        log::warning("the default port is taken, so clients of Transmission need one from --rpc-listen",
+                     {{"port", rpc.listen.front().to_string()}});
+        rpc.listen.clear();
+        servers_.push_back(std::make_unique<http::Server>(rpc, handler));
+    }
+    if (rpc.listen.empty() && unix_socket_.empty()) log::info("control socket", {{"path", socket}});
+    // The daemon need not be a member of the group, so it cannot give it the file. Each caller is checked.
+    if (!unix_socket_.empty() && options.rules.group) change_mode(unix_socket_, 0666);
 }
 
 ControlServer::~ControlServer() {
@@ -176,33 +167,34 @@ void ControlServer::set_rules(const GateRules& rules) {
 
 bool ControlServer::is_direct(const http::Request& request) {
     GateRules names;
-    names.host_names = rules(false).host_names;
+    names.host_names = rules_for(request).host_names;
     GateRequest asked = gate_request(request);
     asked.method = "GET";
     asked.user = LocalUser();  // the upstream decides who may pull
     return judge_page(names, asked).status == 200;
 }
 
-GateRules ControlServer::rules(bool local_socket) {
+GateRules ControlServer::rules_for(const http::Request& request) {
+    const bool is_unix = !local_endpoint(request.socket) && errno == EAFNOSUPPORT;
     const Lock lock(mutex_);
     GateRules rules = rules_;
-    rules.local_socket = local_socket;
+    rules.local_socket = is_unix;
     return rules;
 }
 
-std::size_t ControlServer::body_limit(const http::Request& request, bool local_socket) {
+std::size_t ControlServer::body_limit(const http::Request& request) {
     constexpr int kSessionIdMissing = 409;  // clients ask so first, with all that they have to say
     if (!is_rpc_path(request.path)) return kMaxBodyOfStrangers;
-    const GateRules rules = this->rules(local_socket);
+    const GateRules rules = rules_for(request);
     const GateVerdict verdict = judge_rpc(rules, gate_request_with_user(request, rules));
     const bool is_obeyed =
         verdict.status == 200 || (verdict.status == kSessionIdMissing && !verdict.may_wait);
     return is_obeyed ? kMaxBody : kMaxBodyOfStrangers;
 }
 
-void ControlServer::answer(const http::Request& request, http::Response& response, bool local_socket) {
+void ControlServer::answer(const http::Request& request, http::Response& response) {
     if (answer_probe(request, response)) return;
-    const GateRules rules = this->rules(local_socket);
+    const GateRules rules = rules_for(request);
     const GateRequest asked = gate_request_with_user(request, rules);
     if (is_rpc_path(request.path)) {
         const GateVerdict verdict = judge_rpc(rules, asked);

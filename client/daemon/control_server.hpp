@@ -18,7 +18,6 @@ namespace shoal::http {
 class Server;
 struct Request;
 struct Response;
-struct ServerOptions;
 }  // namespace shoal::http
 
 namespace shoal::daemon {
@@ -61,11 +60,11 @@ class ControlServer {
     bool is_direct(const http::Request& request);
 
   private:
-    void add_rpc_server(http::ServerOptions options, bool local_socket);
-    GateRules rules(bool local_socket);
+    void open_rpc_server(const ControlOptions& options);
+    GateRules rules_for(const http::Request& request);
     /// Only who may use the RPC may send much.
-    std::size_t body_limit(const http::Request& request, bool local_socket);
-    void answer(const http::Request& request, http::Response& response, bool local_socket);
+    std::size_t body_limit(const http::Request& request);
+    void answer(const http::Request& request, http::Response& response);
     void answer_rpc(RpcCall& call, http::Response& response);
     void answer_metrics(const http::Request& request, http::Response& response);
     /// Returns whether the request is for /healthz or /livez.

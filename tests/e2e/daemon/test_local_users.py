@@ -10,6 +10,7 @@ import unittest
 from channel_support import FollowingCase, Machine
 from shoal_testing.case import ProgramTest
 from shoal_testing.clients import make_torrent
+from shoal_testing.hub import Hub
 from shoal_testing.processes import Background, run
 from shoal_testing.programs import NO_DISCOVERY, Daemon
 from shoal_testing.tools import program, tool
@@ -167,6 +168,18 @@ while True:
         self.assertEqual(self.python("cat", LIST_IN_PYTHON, f"unix:{path}"), "[]\n")
         self.assertIn("obeys only", self.command("bob", "list", "--rpc", f"unix:{path}", code=2))
         self.command("root", "list", "--rpc", "unix:@ann", code=4)
+
+    def test_others_can_neither_list_nor_read_the_mirrors_cache(self):
+        hub = Hub()
+        self.addCleanup(hub.close)
+        hub.commit("acme/tiny", {"weights": os.urandom(100_000)})
+        cache = self.folder / "service" / "cache"
+        self.daemon("service", "--mirror-upstream", f"hub={hub.endpoint}", "--mirror-dir", cache)
+        self.command("root", "mirror", "preheat", "hf://acme/tiny", "--hub", "hub")
+        self.assertIn("acme/tiny", self.command("root", "mirror", "list"))
+        self.assertIn("obeys only", self.command("bob", "mirror", "list", code=2))
+        self.assertTrue((cache / "shoal-answers.db").exists())
+        self.assertEqual([path for path in cache.iterdir() if path.stat().st_mode & 0o077], [])
 
     def test_others_wait_only_for_what_they_may_read(self):
         self.daemon("service")
