@@ -7,7 +7,9 @@ info:
   license: {name: MIT, identifier: MIT}
   description: >-
     Two programs in one document. Paths with the tag `tracker` are those of shoal-tracker (port 6969), paths with the tag
-    `daemon` those of `shoal daemon` (port 9091, or the one of `--metrics-listen`). /healthz and /metrics are of both.
+    `daemon` those of `shoal daemon` (port 9091, or the one of `--metrics-listen`). /healthz, /livez and /metrics are of both.
+    The tracker answers 401 to a request for its page, its metrics or its API that has no token and is not from a local caller
+    (tracker.md). Outside a fleet, leases and answers need neither, and the routes of a channel take its access key instead.
 servers:
   - url: http://tracker.fleet:6969
     description: shoal-tracker
@@ -68,7 +70,15 @@ paths:
       summary: The live page
       responses:
         "200": {description: For browsers, content: {text/html: {schema: {type: string}}}}
+        "401": {$ref: "#/components/responses/Error"}
         "405": {$ref: "#/components/responses/OnlyGet"}
+  /livez:
+    get:
+      tags: [tracker, daemon]
+      operationId: liveness
+      summary: Whether the program answers
+      responses:
+        "200": {description: "`ok`", content: {text/plain: {schema: {const: "ok\n"}}}}
   /healthz:
     get:
       tags: [tracker, daemon]
@@ -89,11 +99,15 @@ paths:
       tags: [tracker, daemon]
       operationId: metrics
       summary: For Prometheus
-      description: On a daemon's control port it needs the credentials, on --metrics-listen and of a tracker none.
+      description: On a daemon's control port it needs the credentials, on --metrics-listen none, and of a tracker a token or a local caller.
       security: [{}, {basic: []}, {bearer: []}]
       responses:
         "200": {description: Text format 0.0.4, content: {text/plain: {schema: {type: string, pattern: "^# HELP "}}}}
-        "401": {$ref: "#/components/responses/Refused"}
+        "401":
+          description: Credentials are missing
+          content:
+            text/plain: {schema: {type: string, pattern: "^401: "}}
+            application/json: {schema: {$ref: "#/components/schemas/Error"}}
         "403": {$ref: "#/components/responses/Refused"}
         "405": {$ref: "#/components/responses/OnlyGet"}
         "421": {$ref: "#/components/responses/Refused"}
@@ -112,6 +126,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 1000}}
       responses:
         "200": {description: A page, content: {application/json: {schema: {$ref: "#/components/schemas/TorrentPage"}}}}
+        "401": {$ref: "#/components/responses/Error"}
         "400": {$ref: "#/components/responses/Error"}
         "405": {$ref: "#/components/responses/Error"}
     post:
@@ -129,7 +144,6 @@ paths:
         "201": {description: It is on the disk, content: {application/json: {schema: {$ref: "#/components/schemas/Registered"}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
-        "403": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/torrents/{info_hash}:
@@ -138,6 +152,8 @@ paths:
       tags: [tracker]
       operationId: showTorrent
       summary: One torrent with its peers
+      security: [{}, {bearer: []}, {basic: []}, {channel: []}]
+      description: An access key counts if its channel keeps this release.
       parameters:
         - {name: state, in: query, schema: {type: string, enum: [all, leecher, stalled, partial-seed, lost, seed]}}
         - {name: site, in: query, description: "empty: of none", schema: {type: string}}
@@ -145,6 +161,7 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 10000}}
       responses:
         "200": {description: The torrent, content: {application/json: {schema: {$ref: "#/components/schemas/TorrentWithPeers"}}}}
+        "401": {$ref: "#/components/responses/Error"}
         "400": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "405": {$ref: "#/components/responses/Error"}
@@ -156,7 +173,6 @@ paths:
       responses:
         "200": {description: Done, content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "401": {$ref: "#/components/responses/Error"}
-        "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/status:
@@ -166,6 +182,7 @@ paths:
       summary: Counters of the program
       responses:
         "200": {description: Counters, content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}}
+        "401": {$ref: "#/components/responses/Error"}
         "405": {$ref: "#/components/responses/Error"}
         "413": {$ref: "#/components/responses/Error"}
   /api/v1/channels:
@@ -202,7 +219,7 @@ paths:
       tags: [tracker]
       operationId: showChannel
       summary: The current publication, or a part of it
-      security: [{}, {bearer: []}, {basic: []}]
+      security: [{}, {bearer: []}, {basic: []}, {channel: []}]
       parameters:
         - {name: part, in: query, schema: {type: string, enum: [head, manifest, release, signature, root]}}
         - {name: version, in: query, description: "with `part=root`: of an earlier root, which the tracker may keep", schema: {type: integer, minimum: 1}}
@@ -213,6 +230,7 @@ paths:
         With `?status` releases, and how many hosts are in which state; with `?hosts` each host that follows the channel; with `?log` what was
         done to it. With `?events` server-sent events named `head` instead, whose data is JSON with `sequence`, `head`, `root_version` and `now`; with
         `?events=once` one of them alone. Where the tracker has a token file, `?status`, `?hosts` and `?log` need the role `read`.
+        Outside a fleet, that role does not get `?part=root`, which yields the access key.
       responses:
         "200":
           description: What was signed, as it came; or facts for operators
@@ -236,7 +254,7 @@ paths:
       tags: [tracker]
       operationId: publishRelease
       summary: Makes a release the current one
-      security: [{}, {bearer: []}]
+      security: [{}, {bearer: []}, {channel: []}]
       description: >-
         With `?head` the body is a head alone, of a release that the tracker keeps; with `?release` a release that waits for a head, as
         `GET ?release=` gives it; with `?host` what a host that follows the channel says of itself. Where the tracker has a token file, all
@@ -276,7 +294,7 @@ paths:
         The body of `?change` is a signed change (dev/channel-format.md). The status is 200 if the tracker has it already, or has a later one.
         `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
         status is 403 for any other release, and 409 if the tracker lacks no release. A host that lacks it too sends an empty body. The body may exceed 1 MiB for 16 s after `send_release`.
-      security: [{}, {bearer: []}]
+      security: [{}, {bearer: []}, {channel: []}]
       requestBody:
         required: true
         description: The host's name or id, the heartbeat, the release, or the change
@@ -304,7 +322,6 @@ paths:
       responses:
         "200": {description: "It is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "401": {$ref: "#/components/responses/Error"}
-        "403": {$ref: "#/components/responses/Error"}
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/hosts:
@@ -323,14 +340,15 @@ paths:
                 type: object
                 required: [now, hosts]
                 properties: {now: {type: integer}, hosts: {type: array, items: {$ref: "#/components/schemas/Machine"}}}
+        "401": {$ref: "#/components/responses/Error"}
     post:
       tags: [tracker]
       operationId: reportHost
       summary: A daemon's report on itself and all its channels, or its stream of their heads
-      security: [{}, {bearer: []}]
+      security: [{}, {bearer: []}, {channel: []}]
       description: >-
         The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem` and `reports`.
-        Each report has `channel`, and a HostReport as the string `body`. `"left": true` removes the host. A tracker that knows 100,000 hosts
+        Each report has `channel`, and a HostReport as the string `body`. `"left": true` removes the host, for which an access key is not enough. A tracker that knows 100,000 hosts
         answers 503 to a new one. With `?events`, the body is a list of up to 1,000 names of channels.
       requestBody: {required: true, content: {application/json: {schema: {type: [object, array]}}}}
       responses:
@@ -343,6 +361,7 @@ paths:
                 required: [answers]
                 properties: {answers: {type: array, items: {type: object, properties: {status: {type: integer}, body: {type: string}}}}}
             text/event-stream: {schema: {type: object, additionalProperties: {type: [object, "null"]}}}
+        "401": {$ref: "#/components/responses/Error"}
         "400": {$ref: "#/components/responses/Error"}
   /api/v1/leases/{lease}:
     description: Mirrors use a lease to choose the host that fetches a blob. A closed fleet requires a member's token.
@@ -423,6 +442,7 @@ paths:
         "200":
           description: The data of each event is a Fleet
           content: {text/event-stream: {schema: {$ref: "#/components/schemas/Fleet"}}}
+        "401": {$ref: "#/components/responses/Error"}
         "405": {$ref: "#/components/responses/Error"}
   /api/{anything}:
     parameters: [{name: anything, in: path, required: true, schema: {type: string}}]
@@ -470,6 +490,11 @@ components:
   securitySchemes:
     basic: {type: http, scheme: basic}
     bearer: {type: http, scheme: bearer}
+    channel:
+      type: apiKey
+      in: header
+      name: Shoal-Channel-Keys
+      description: Access keys (dev/channel-format.md), separated by commas. A channel that none of them fits is treated as unknown.
   parameters:
     Key: {name: key, in: path, required: true, schema: {type: string}}
     InfoHash: {name: info_hash, in: path, required: true, schema: {type: string, pattern: "^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$"}}

@@ -150,12 +150,12 @@ void add_answers(CLI::App& app, Config& config) {
 void add_operator(CLI::App& app, Config& config) {
     app.add_option_function<std::string>(
            "--admin-token", [&config](const std::string& text) { config.admin_token = text; },
-           "Admin API token, for registering torrents; prefer --admin-token-file")
+           "Admin token, for the page and the API; prefer --admin-token-file")
         ->type_name("TOKEN")
         ->group(kOperator);
     add_file(app, "--admin-token-file", config.admin_token_file,
              "File that contains the admin API token (default: the systemd credential "
-             "shoal-tracker.admin-token, if present)",
+             "shoal-tracker.admin-token, if present; a tracker without tokens makes one beside --db)",
              kOperator);
     app.add_option("--log-format", config.log_format, "Log format")
         ->check(CLI::IsMember({"text", "json"}))

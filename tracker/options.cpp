@@ -11,9 +11,11 @@
 #include <thread>
 #include <utility>
 
+#include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/secret_file.hpp"
+#include "common/posix/user_directories.hpp"
 #include "common/text/text.hpp"
 #include "tracker/model/address_scope.hpp"
 #include "tracker/shared/redis_address.hpp"
@@ -149,6 +151,15 @@ void check_values(const Config& config) {
     if (!can_stand_in_a_header(*config.admin_token))
         warn_of("--admin-token",
                 "it has spaces or characters that HTTP clients may not send: use visible ASCII");
+}
+
+std::filesystem::path own_token_file_of(const Config& config) {
+    if (config.admin_token || config.token_file) return {};
+    if (config.database != ":memory:") return std::filesystem::absolute(config.database + ".token");
+    if (const std::filesystem::path service = env_variable({"STATE_DIRECTORY"}); !service.empty())
+        return service / "memory.token";
+    const std::filesystem::path state = user_directory("XDG_STATE_HOME", ".local/state");
+    return state.empty() ? state : state / "shoal-tracker" / "memory.token";
 }
 
 SwarmOptions swarm_options_of(const Config& config) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <filesystem>
 #include <string>
 
 #include "common/http/server.hpp"
@@ -19,6 +20,9 @@ void read_secrets(Config& config);
 
 /// Throws for values that the functions below do not look at: the database's name, the admin token.
 void check_values(const Config& config);
+
+/// Where the tracker keeps a token of its own making; empty: it needs none, or has no place for it.
+std::filesystem::path own_token_file_of(const Config& config);
 
 SwarmOptions swarm_options_of(const Config& config);
 AccessOptions access_options_of(const Config& config);

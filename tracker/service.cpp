@@ -337,7 +337,7 @@ void run_service(const Config& config) {
             [&parts] { return parts.persist(); });
     AnnounceDesk desk(swarms, access, now);
     fleet::WatchedFleet fleet(config.fleet.value_or(""));
-    FleetGate gate(fleet, access, api);
+    FleetGate gate(fleet, access, api, own_token_file_of(config));
     Routes routes(desk, api, gate, tracker_id_of(config));
     parts.routes = &routes;
     http::ServerOptions server_options = server_options_of(config);
@@ -360,7 +360,9 @@ void run_service(const Config& config) {
     std::unique_ptr<SqliteStore> store;
     std::unique_ptr<Journal> journal;
     if (persistent) {
-        store = std::make_unique<SqliteStore>(config.database);
+        store = std::make_unique<SqliteStore>(config.database, [&](const std::string& mark) {
+            return fleet.claim(mark, config.database, "move the database away to start empty");
+        });
         load(*store, swarms, access, clock.now(), peer_lifetime(swarm_options.interval));
         load_channels(*store, channels);
         journal = std::make_unique<Journal>(changes, *store, now);
@@ -373,10 +375,15 @@ void run_service(const Config& config) {
     if (config.shared) {
         const Sharing::Tables tables{swarms, access, feed,
                                      [&api](const std::string& name) { api.tell_channel(name); }};
-        sharing = std::make_unique<Sharing>(shared_address(config), swarm_options.tracker, tables, now);
+        const auto claim = [&fleet](const std::string& mark) {
+            return fleet.claim(mark, "its data", "name an empty database in --shared");
+        };
+        sharing =
+            std::make_unique<Sharing>(shared_address(config), swarm_options.tracker, tables, now, claim);
         sharing->start(config.shared_optional);
         parts.sharing = sharing.get();
     }
+    gate.refresh();
     server.start();
     udp.start();
     for (const Endpoint& address : server.addresses())
@@ -395,7 +402,7 @@ void run_service(const Config& config) {
     const ServiceNotifier manager = ServiceNotifier::of_environment();
     manager.send("READY=1");
 
-    for (unsigned tick = 1; !stop.wait_for(kTick); ++tick) {
+    for (unsigned tick = 1; !fleet.is_replaced() && !stop.wait_for(kTick); ++tick) {
         swarms.sweep(clock.now());
         if (tick % kTicksASecond != 0) continue;
         const bool hung_up = hang_up.take();
@@ -421,6 +428,9 @@ void run_service(const Config& config) {
     if (!written)
         throw Error(ExitCode::kFileSystem, config.database, "the last changes could not be written",
                     journal->state().error);
+    if (fleet.is_replaced())
+        throw Error(ExitCode::kUsage, fleet.path().string(), "it is now the file of another fleet",
+                    "restore the former file, or move the database away; then start the tracker again");
 }
 
 }  // namespace shoal::tracker

@@ -18,7 +18,7 @@ constexpr auto kPeriod = std::chrono::milliseconds(50);
 }  // namespace
 
 Sharing::Sharing(const RedisAddress& address, std::uint64_t tracker, const Tables& tables,
-                 const std::function<UnixSeconds()>& now)
+                 const std::function<UnixSeconds()>& now, const FleetClaim& claim)
     : address_(address),
       tables_(tables),
       now_(now),
@@ -26,9 +26,10 @@ Sharing::Sharing(const RedisAddress& address, std::uint64_t tracker, const Table
               [this] {
                   tables_.swarms.share_all();
                   tables_.channels.share();
-              }}),
+              },
+              claim}),
       journal_(*this, store_, now, kPeriod, "Redis"),
-      follower_(address, tracker, *this, *this, now) {}
+      follower_(address, tracker, *this, *this, now, claim) {}
 
 void Sharing::take_changes(Changes& changes) {
     tables_.swarms.unshared().take_changes(changes);

@@ -32,7 +32,7 @@ class Sharing final : ChangeSource, ChangeSink, shared::ChannelSink {
     /// @param address  of Redis
     /// @param tracker  this one's number, as in the table's options
     Sharing(const RedisAddress& address, std::uint64_t tracker, const Tables& tables,
-            const std::function<UnixSeconds()>& now);
+            const std::function<UnixSeconds()>& now, const FleetClaim& claim);
     Sharing(const Sharing&) = delete;
     Sharing& operator=(const Sharing&) = delete;
     /// The threads end first, because they call this object.
@@ -59,7 +59,10 @@ class Sharing final : ChangeSource, ChangeSink, shared::ChannelSink {
     void take(const ChannelRecord& record, const std::vector<ReleaseRecord>& releases) override;
     void take(const HostRecord& record) override { tables_.channels.merge(record); }
     void take(const EventRecord& record) override { tables_.channels.merge(record); }
-    void remove_channel(const std::string& name) override { tables_.channels.remove(name); }
+    void remove_channel(const std::string& name) override {
+        tables_.channels.remove(name);
+        tables_.on_channel(name);
+    }
 
     RedisAddress address_;
     Tables tables_;

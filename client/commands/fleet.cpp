@@ -137,6 +137,9 @@ void add_fleet_host_options(CLI::App& command, remote::FleetHosts& hosts) {
         ->group("Hosts");
     add_value(command, "-t,--tracker,--announce", hosts.tracker, "URL",
               "Use the hosts that this tracker knows; pass its announce URL instead of --rpc");
+    add_value(command, "--token-file", hosts.token_file, "FILE",
+              "Read the token of --tracker from this file; without a fleet file, another machine's tracker "
+              "needs it");
     add_value(command, "--rpc-port", hosts.rpc_port, "PORT", "RPC port of the hosts that the tracker lists")
         ->check(CLI::Range(1, 65535))
         ->capture_default_str();
@@ -199,7 +202,7 @@ std::vector<ActionHelp> fleet_actions() {
         action.options.insert(action.options.end(), {"--rpc", "--tracker", "--site", "--except", "--json"});
         action.more_options.insert(action.more_options.end(),
                                    {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file", "--rpc-port",
-                                    "--parallel", "--host-timeout", "--fleet"});
+                                    "--token-file", "--parallel", "--host-timeout", "--fleet"});
     }
     const std::vector<std::string> login{"--install-archive", "--remote-program",  "--launcher",
                                          "--parallel",        "--connect-timeout", "--fleet"};

@@ -16,6 +16,7 @@ struct InitOptions {
     std::filesystem::path directory;
     bool add_secret = false;
     bool retire_secrets = false;
+    bool replace_tokens = false;
     std::string admit;
     std::string revoke;
     std::optional<bool> tls;
@@ -32,6 +33,12 @@ std::optional<std::string> change_fleet(const InitOptions& options, const std::f
     if (options.retire_secrets)
         return fmt::format("{} now has only its newest secret ({} retired).\n{}.\n", path.string(),
                            retire_secrets(path), kDistribute);
+    if (options.replace_tokens) {
+        replace_tokens(path);
+        return fmt::format(
+            "{} now has a new admin.token and read.token.\n{}. Each accepts the old tokens until then.\n",
+            OperatorFiles(path).directory.string(), kDistribute);
+    }
     if (!options.admit.empty())
         return fmt::format("The client is admitted. Its announce URL is in {}.\n{}.\n",
                            admit_client(path, options.admit).string(), kDistribute);
@@ -119,6 +126,7 @@ void setup_init(CLI::App& app) {
     for (CLI::Option* change :
          {command.add_flag("--add-secret", options.add_secret, "Add a new secret, which starts a rotation"),
           command.add_flag("--retire-secrets", options.retire_secrets, "Remove all secrets but the newest"),
+          command.add_flag("--replace-tokens", options.replace_tokens, "Replace the admin and read tokens"),
           add_value(command, "--admit", options.admit, "NAME=ADDRESS", "Admit a standard BitTorrent client")
               ->check(not_empty()),
           add_value(command, "--revoke", options.revoke, "NAME", "Remove an admitted client")

@@ -29,6 +29,7 @@ target_precompile_headers(shoal_daemon PRIVATE <nlohmann/json.hpp>)
 
 add_library(shoal_swarm_engine STATIC
   daemon.cpp
+  fleet_state.cpp
   torrents/content_delivery.cpp
   torrents/content_mover.cpp
   torrents/content_places.cpp

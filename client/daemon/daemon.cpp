@@ -16,6 +16,7 @@
 
 #include "client/channels/follow/channel_followers.hpp"
 #include "client/daemon/audits.hpp"
+#include "client/daemon/fleet_state.hpp"
 #include "client/daemon/loop_queue.hpp"
 #include "client/daemon/metrics_page.hpp"
 #include "client/daemon/watch_folder.hpp"
@@ -124,7 +125,9 @@ class Daemon::Parts {
     Parts(DaemonOptions options, std::function<DaemonOptions()> reload)
         : options_(with_derived_options(std::move(options))),
           reload_(std::move(reload)),
-          store_(options_.state_folder, kLockPatience),
+          fleet_state_(options_.fleet, options_.state_folder,
+                       options_.mirror.upstreams.empty() ? "" : options_.mirror.directory),
+          store_(options_.state_folder, kLockPatience, [this] { fleet_state_.claim(); }),
           swarm_(client::open_swarm(options_.profile)),
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
           channels_(engine_, *swarm_, options_.state_folder, machine_name(), random_share, options_.fleet),
@@ -228,6 +231,7 @@ class Daemon::Parts {
     }
 
     void tick() {
+        fleet_state_.update();
         engine_.tick();
         if (audits_.is_due(system_seconds(), options_.verify_every))
             audits_.start_scheduled(engine_.torrents());
@@ -360,6 +364,7 @@ class Daemon::Parts {
     LoopQueue loop_;
     HookRunner hooks_;
     std::optional<WatchFolder> watch_;
+    FleetState fleet_state_;
     StateStore store_;
     std::unique_ptr<client::Swarm> swarm_;
     SwarmEngine engine_;

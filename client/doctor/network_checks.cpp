@@ -229,10 +229,11 @@ std::optional<Check> check_tracker_proxy(const std::string& url, const client::F
                 "correct SHOAL_PROXY, or add the tracker's host to no_proxy"};
     try {
         constexpr long kFound = 200;
+        constexpr long kNeedsToken = 401;
         fetch::HttpRequest request = api.request("GET", "torrents?limit=1");
         request.advice = "";
         const fetch::HttpHead head = fetch::send(request, {});
-        if (head.status == kFound)
+        if (head.status == kFound || (head.status == kNeedsToken && !fleet.current()))
             return Check{check.name, State::kOk, "reaches the API of " + api.server(), ""};
         check.found = fmt::format("the API of {} answers {}", api.server(), head.reason);
     } catch (const Error& error) {

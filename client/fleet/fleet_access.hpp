@@ -27,8 +27,15 @@ class FleetAccess {
     [[nodiscard]] std::filesystem::path path() const { return watched().path(); }
     /// Reads the file again even if it seems unchanged.
     void reload() const;
-    /// Whether the default file was created after this object had found none.
-    [[nodiscard]] bool file_appeared() const { return !watched().current() && watched().file_exists(); }
+    /// Whether there is a file now that this object cannot use: the first one, or that of another fleet.
+    [[nodiscard]] bool file_appeared() const {
+        return watched().current() ? watched().is_replaced() : watched().file_exists();
+    }
+    /// See WatchedFleet::claim().
+    [[nodiscard]] std::string claim(std::string_view mark, std::string_view state,
+                                    std::string_view alternative) const {
+        return watched().claim(mark, state, alternative);
+    }
 
     /// A request to the API of one of the fleet's trackers gets the current token, unless it has another, and
     /// follows no redirect. Throws Error (kNoPeer) for the API of a tracker outside the fleet.

@@ -11,6 +11,7 @@
 #include "common/fetch/tracker_api.hpp"
 #include "common/net/ip_address.hpp"
 #include "common/net/url.hpp"
+#include "common/posix/secret_file.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/parse_json.hpp"
 
@@ -30,19 +31,28 @@ fetch::TrackerApi api_of(const FleetHosts& options) {
                     "use a URL such as http://tracker:6969/announce");
     return {.tracker = url,
             .authorize = options.fleet.authorizer(),
+            .token = options.token_file.empty() ? "" : read_secret(options.token_file),
             .timeout = options.patience,
-            .redirects = true};
+            .redirects = options.token_file.empty()};
 }
 
 /// Every entry of `list` of the pages of one path.
 template <typename Take>
 void read_pages(const std::string& path, const char* list, const fetch::TrackerApi& api, const Take& take) {
     constexpr std::size_t kMost = 256u << 20;
+    constexpr long kFound = 200;
+    constexpr long kNeedsToken = 401;
     json next = 0;
     while (!next.is_null()) {
         const auto request =
             api.request("GET", fmt::format("{}?limit=10000&offset={}", path, next.get<std::uint64_t>()));
-        const json page = parse_json(fetch::get_text(request, kMost));
+        const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMost);
+        if (answer.head.status != kFound)
+            throw Error(ExitCode::kFailed, request.url, "answers " + answer.head.reason,
+                        answer.head.status == kNeedsToken
+                            ? "pass the tracker's token in --token-file, or use its fleet file"
+                            : "check the URL");
+        const json page = parse_json(answer.body);
         for (const json& one : page.at(list)) take(one);
         next = page.at("next");
     }

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ struct FleetHosts {
     RpcTargets rpc;
     client::FleetAccess fleet;
     std::string tracker;  ///< instead of addresses: all hosts that this shoal-tracker knows, lost ones too
+    std::filesystem::path token_file;  ///< for that tracker; empty: none
     std::vector<std::string> sites;
     std::vector<std::string> except;
     std::uint16_t rpc_port = 9091;

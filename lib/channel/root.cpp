@@ -8,6 +8,7 @@
 
 #include "channel/bencode_reader.hpp"
 #include "channel/channel_name.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/text/bencode_writer.hpp"
 
@@ -149,6 +150,11 @@ void require_signers(const SignedRoot& root, const Root& by, std::string_view so
 
 }  // namespace
 
+std::string access_key_of(const FileSignature& signature) {
+    constexpr std::size_t kDigits = 32;
+    return sha256_hex(fmt::format("shoal channel key 1{}", view(signature.signature))).substr(0, kDigits);
+}
+
 SignedRoot sign_root(Root root, const std::vector<SecretKey>& keys) {
     for (auto* const role : {&root.root_keys, &root.publish_keys, &root.head_keys})
         std::sort(role->begin(), role->end(), by_key);
@@ -158,6 +164,7 @@ SignedRoot sign_root(Root root, const std::vector<SecretKey>& keys) {
     SignedRoot out;
     out.bytes = write_root(root);
     out.root = std::move(root);
+    out.root.access_key.clear();
     for (const SecretKey& key : keys) add_signature(out, key);
     return out;
 }
@@ -165,6 +172,7 @@ SignedRoot sign_root(Root root, const std::vector<SecretKey>& keys) {
 void add_signature(SignedRoot& root, const SecretKey& key) {
     const std::string comment = fmt::format("shoal root {} {}", root.root.name, root.root.version);
     root.signatures.push_back(sign_file(root.bytes, comment, key));
+    root.root.access_key = access_key_of(root.signatures.front());
 }
 
 std::vector<PublicKey> signers_of(const SignedRoot& root, const std::vector<PublicKey>& keys) {
@@ -209,6 +217,7 @@ SignedRoot read_unfinished_root(std::string_view bytes, std::string_view source)
     in.end();
     in.finish();
     out.root = read_root(out.bytes, source);
+    if (!out.signatures.empty()) out.root.access_key = access_key_of(out.signatures.front());
     return out;
 }
 

@@ -26,6 +26,8 @@ struct Root {
     std::vector<PublicKey> publish_keys;  ///< sign releases
     std::vector<PublicKey> head_keys;     ///< sign heads: which release is the current one
     std::int64_t threshold = 1;           ///< how many of `root_keys` a root needs
+    /// Not a part of the signed bytes: access_key_of() the first signature; empty while there is none.
+    std::string access_key{};
 };
 
 /// A root and who signed it: the content of a `.channel` file.
@@ -40,6 +42,12 @@ inline constexpr std::size_t kMaxRootBytes = 64 * 1024;
 inline constexpr std::size_t kMaxChannelFileBytes = 4 * kMaxRootBytes;
 /// How many roots before the newest one a tracker keeps, and a follower takes in a row.
 inline constexpr std::size_t kMostEarlierRoots = 100;
+
+/// A request to a tracker has the access keys of its channels in this header, separated by commas.
+inline constexpr std::string_view kAccessKeysHeader = "shoal-channel-keys";
+/// Returns 32 hex digits that prove the possession of a `.channel` file with this signature. Heads, releases
+/// and public keys do not reveal them.
+std::string access_key_of(const FileSignature& signature);
 
 /// Signs with each of the keys. Throws Error (kUsage) for a root that read_signed_root() would refuse for
 /// another reason than that keys have not signed yet.

@@ -106,7 +106,7 @@ test_upgrade() {
     if [ -n "$previous" ]; then cp "$previous" "$work/booted/root/previous.deb"; else make_previous_version "$work/booted/root/previous.deb"; fi
     install_package "/root/debs/shoal-tracker_*.deb /root/previous.deb"
     create_fleet
-    run_inside "cp /root/fleet/fleet.toml /etc/shoal/"
+    run_inside "install -m 640 /root/fleet/fleet.toml /etc/shoal/"
     upgrade_keeps /var/lib/private/shoal/downloads
     check "nothing else is left of the state" prints downloads inside ls -A /var/lib/private/shoal
     check "there is no /srv/shoal" gone "$work/booted/srv/shoal"

@@ -1,2 +1,2 @@
-add_library(shoal_tracker_access STATIC access_control.cpp access_lists.cpp rate_limiter.cpp)
-target_link_libraries(shoal_tracker_access PUBLIC shoal_common shoal_fleet PRIVATE OpenSSL::Crypto shoal_warnings)
+add_library(shoal_tracker_access STATIC access_control.cpp access_lists.cpp own_token.cpp rate_limiter.cpp)
+target_link_libraries(shoal_tracker_access PUBLIC shoal_common shoal_fleet PRIVATE shoal_warnings)

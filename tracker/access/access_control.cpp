@@ -1,7 +1,5 @@
 #include "tracker/access/access_control.hpp"
 
-#include <openssl/crypto.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -84,6 +82,11 @@ void AccessControl::set_fleet(std::shared_ptr<const fleet::Fleet> fleet) {
     closed_ = fleet_ != nullptr;
 }
 
+void AccessControl::set_own_token(std::string token) {
+    const Lock lock(mutex_);
+    own_token_ = std::move(token);
+}
+
 ListCounts AccessControl::counts() const {
     const Lock lock(mutex_);
     ListCounts counts;
@@ -107,10 +110,9 @@ Role AccessControl::role_of(std::string_view token) const {
     const Lock lock(mutex_);
     Role role = Role::kNone;
     for (const Token& one : tokens_)
-        if (one.secret.size() == token.size() &&
-            CRYPTO_memcmp(one.secret.data(), token.data(), token.size()) == 0)
-            role = one.role;
-    return fleet_ ? std::max(role, role_of_bearer(fleet_->bearer_of(token))) : role;
+        if (fleet::same_secret(one.secret, token)) role = one.role;
+    if (fleet_) return std::max(role, role_of_bearer(fleet_->bearer_of(token)));
+    return !token.empty() && fleet::same_secret(own_token_, token) ? Role::kOperate : role;
 }
 
 bool AccessControl::lacks_newest_secret(std::string_view token) const {

@@ -28,7 +28,7 @@ struct AccessOptions {
     std::optional<std::filesystem::path> allow_list;
     /// One `KEY NAME` a line. None: no key is asked for.
     std::optional<std::filesystem::path> key_file;
-    /// One `ROLE TOKEN NAME` a line. None: everybody may read and publish channels.
+    /// One `ROLE TOKEN NAME` a line. None: no role is needed to read and publish channels.
     std::optional<std::filesystem::path> token_file;
     std::vector<IpNetwork> trusted_proxies;
     std::uint32_t requests_per_second = 0;  ///< of one address, in bursts of twice that; 0: no limit
@@ -72,6 +72,8 @@ class AccessControl {
     /// From now on, announces and scrapes need a key of this fleet or of the key file, and its tokens are
     /// valid.
     void set_fleet(std::shared_ptr<const fleet::Fleet> fleet);
+    /// Makes this an admin token for as long as there is no fleet. @param token  empty: none
+    void set_own_token(std::string token);
     [[nodiscard]] bool is_closed() const { return closed_; }
     /// What was read last.
     [[nodiscard]] ListCounts counts() const;
@@ -92,7 +94,7 @@ class AccessControl {
     [[nodiscard]] Role role_of(std::string_view token) const;
     /// Whether this is the token of a host that `shoal init --retire-secrets` would lock out.
     [[nodiscard]] bool lacks_newest_secret(std::string_view token) const;
-    /// Without one everybody may read and publish them.
+    /// Whether reading and publishing channels need a role, even with the file of the channel.
     [[nodiscard]] bool asks_for_tokens() const;
 
   private:
@@ -110,6 +112,7 @@ class AccessControl {
     std::unordered_set<InfoHash> registered_ SHOAL_GUARDED_BY(mutex_);  ///< through allow()
     std::unordered_map<std::string, std::string> keys_ SHOAL_GUARDED_BY(mutex_);
     std::vector<Token> tokens_ SHOAL_GUARDED_BY(mutex_);
+    std::string own_token_ SHOAL_GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::tracker

@@ -56,12 +56,13 @@ StreamEntry entry_of(const redisReply& reply) {
 }  // namespace
 
 Follower::Follower(RedisAddress address, std::uint64_t tracker, ChangeSink& sink,
-                   shared::ChannelSink& channels, std::function<UnixSeconds()> now)
+                   shared::ChannelSink& channels, std::function<UnixSeconds()> now, FleetClaim claim)
     : address_(std::move(address)),
       tracker_(tracker),
       sink_(sink),
       channels_(channels),
-      now_(std::move(now)) {}
+      now_(std::move(now)),
+      claim_(std::move(claim)) {}
 
 void Follower::run() {
     Lock lock(mutex_);
@@ -86,6 +87,7 @@ void Follower::run() {
 void Follower::load() {
     auto fresh = connect_to_master(address_, kRedisTimeout);
     claim_database(*fresh);
+    claim_for_fleet(*fresh, claim_);
     connection_ = std::move(fresh);
     if (!still_there()) load_everything();
 }
@@ -126,6 +128,7 @@ void Follower::follow() {
     const RedisReply reply = connection_->command(
         {"XREAD", "COUNT", kEntries, "BLOCK", kWait, "STREAMS", shared::kChanges, last_});
     for (const redisReply* stream : list_of(*reply)) {
+        claim_for_fleet(*connection_, claim_);  // the writer may have joined a fleet
         const auto parts = list_of(*stream);
         if (parts.size() != 2)
             throw RedisFailure(RedisFailure::Kind::kAway, "the change stream has no entries");

@@ -13,6 +13,7 @@
 #include "tracker/shared/redis_address.hpp"
 #include "tracker/shared/redis_channels.hpp"
 #include "tracker/shared/redis_connection.hpp"
+#include "tracker/store/store.hpp"
 
 namespace shoal::tracker {
 
@@ -43,7 +44,7 @@ struct FollowerState {
 class Follower {
   public:
     Follower(RedisAddress address, std::uint64_t tracker, ChangeSink& sink, shared::ChannelSink& channels,
-             std::function<UnixSeconds()> now);
+             std::function<UnixSeconds()> now, FleetClaim claim);
     Follower(const Follower&) = delete;
     Follower& operator=(const Follower&) = delete;
     ~Follower();  ///< stops
@@ -69,6 +70,7 @@ class Follower {
     ChangeSink& sink_;
     shared::ChannelSink& channels_;
     std::function<UnixSeconds()> now_;
+    FleetClaim claim_;
 
     // Of the thread, once it runs.
     std::unique_ptr<RedisConnection> connection_;

@@ -126,6 +126,18 @@ void claim_database(RedisConnection& connection) {
     connection.command({"HSET", shared::kMeta, "epoch", hex(std::uint64_t{random()} << 32 | random())});
 }
 
+void claim_for_fleet(RedisConnection& connection, const FleetClaim& claim) {
+    const RedisReply reply = connection.command({"HGET", shared::kMeta, "fleet"});
+    const std::string stored(reply->type == REDIS_REPLY_STRING ? text_of(*reply) : "");
+    std::string mark;
+    try {
+        mark = claim(stored);
+    } catch (const Error& failure) {
+        throw refusal(failure.what());
+    }
+    if (mark != stored) connection.command({"HSET", shared::kMeta, "fleet", mark});
+}
+
 std::uint64_t load_all(RedisConnection& connection, UnixSeconds now,
                        const std::function<void(const SwarmRecord&)>& swarm,
                        const std::function<void(const PeerRecord&)>& peer) {
@@ -181,6 +193,7 @@ void RedisStore::connect() {
     prolonged_.clear();
     auto connection = connect_to_master(options_.address, kRedisTimeout);
     claim_database(*connection);
+    claim_for_fleet(*connection, options_.claim);
     connection_ = std::move(connection);
     // What was written last may be lost: a master's replica takes over without it.
     if (!epoch_.empty()) options_.on_return();
@@ -266,6 +279,7 @@ void RedisStore::apply(const Changes& changes, UnixSeconds now) {
         } else if (changes.empty() || now != checked_at_) {
             check_epoch();  // once a second: it is a reply to wait for
         }
+        claim_for_fleet(*connection_, options_.claim);
         checked_at_ = now;
         if (now < prolonged_at_ || now - prolonged_at_ >= kProlongPeriod) {
             prolonged_.clear();

@@ -21,6 +21,7 @@ namespace shoal::tracker {
 ///     shoal:meta             hash    `format`: this layout's version
 ///                                    `epoch`: another one each time that an empty database becomes theirs
 ///                                    `alive_at`: when a tracker last wrote, to 5 s
+///                                    `fleet`: the mark of the fleet that all this belongs to, if any
 ///     shoal:trackers         hash    tracker -> when it last wrote; without those that left
 ///     shoal:swarm:INFO-HASH  hash    `info`: see swarm_value()
 ///                                    `c:TRACKER`: completions that it counted
@@ -44,6 +45,7 @@ class RedisStore final : public Store {
         std::uint64_t tracker = 0;  ///< this one's number, unlike all others; not 0
         /// It is another database than before, or it was away: all that is in memory is to be written again.
         std::function<void()> on_return = [] {};
+        FleetClaim claim = std::identity();
     };
 
     explicit RedisStore(Options options);
@@ -101,6 +103,9 @@ class RedisStore final : public Store {
 /// Checks that the database is the trackers', or makes an empty one theirs. Throws RedisFailure (kRefused)
 /// for other data and versions that do not fit.
 void claim_database(RedisConnection& connection);
+
+/// Checks and updates the mark of the database's fleet. Throws RedisFailure (kRefused) if `claim` throws.
+void claim_for_fleet(RedisConnection& connection, const FleetClaim& claim);
 
 /// Everything, as Store::load() gives it.
 /// @return how many values were no records

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/error.hpp"
@@ -89,9 +90,15 @@ Error start_failure(const SQLite::Exception& failure, const fs::path& file) {
 
 }  // namespace
 
-SqliteStore::SqliteStore(const std::filesystem::path& file) {
+SqliteStore::SqliteStore(const std::filesystem::path& file, FleetClaim claim) : claim_(std::move(claim)) {
     try {
         file_ = std::make_unique<StoreFile>(file);
+        SQLite::Database& database = file_->database();
+        if (database.tableExists("fleet"))
+            fleet_mark_ = database.execAndGet("SELECT max(mark) FROM fleet").getString();
+        SQLite::Transaction transaction(database);
+        fleet_mark_ = write_fleet_mark();
+        transaction.commit();
     } catch (const SQLite::Exception& failure) {
         throw start_failure(failure, file);
     } catch (const fs::filesystem_error& failure) {
@@ -230,6 +237,7 @@ void SqliteStore::apply(const Changes& changes, UnixSeconds now) {
         if (!file_->in_place()) file_->return_to_place(now);
         SQLite::Database& database = file_->database();
         SQLite::Transaction transaction(database, SQLite::TransactionBehavior::IMMEDIATE);
+        std::string mark = write_fleet_mark();
         write_swarms(changes);
         write_peers(changes);
         write_channels(changes);
@@ -237,6 +245,7 @@ void SqliteStore::apply(const Changes& changes, UnixSeconds now) {
         alive.bind(1, now);
         alive.exec();
         transaction.commit();
+        fleet_mark_ = std::move(mark);
     } catch (const SQLite::Exception& failure) {
         const SqliteFailure explained = explain(failure, file_->path());
         throw StoreFailure(explained.why + ": " + explained.advice);
@@ -254,6 +263,17 @@ void SqliteStore::sync() {
     } catch (const SQLite::Exception& failure) {
         throw StoreFailure(failure.what());
     }
+}
+
+std::string SqliteStore::write_fleet_mark() {
+    std::string mark = claim_(fleet_mark_);
+    if (mark == fleet_mark_) return mark;
+    // The table is optional in every version of the schema.
+    file_->database().exec("CREATE TABLE IF NOT EXISTS fleet (mark TEXT NOT NULL); DELETE FROM fleet");
+    SQLite::Statement insert(file_->database(), "INSERT INTO fleet VALUES (?)");
+    insert.bind(1, mark);
+    insert.exec();
+    return mark;
 }
 
 void SqliteStore::write_swarms(const Changes& changes) {

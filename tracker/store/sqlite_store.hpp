@@ -20,7 +20,8 @@ class SqliteStore final : public Store {
     /// Opens or creates the file and brings its layout up to date. Throws Error (kFileSystem) where it cannot
     /// be opened, is no database, is damaged or another program's, comes from a newer version, or is in use
     /// by another tracker. Such a file stays as it is.
-    explicit SqliteStore(const std::filesystem::path& file);
+    /// @param claim  is asked now, and with each write
+    explicit SqliteStore(const std::filesystem::path& file, FleetClaim claim = std::identity());
     SqliteStore(const SqliteStore&) = delete;
     SqliteStore& operator=(const SqliteStore&) = delete;
     ~SqliteStore() override;
@@ -53,11 +54,15 @@ class SqliteStore final : public Store {
     /// Runs `work`, and reports SQLite's failures as an Error with advice.
     void at_start(const std::function<void()>& work);
     void for_each_row(const char* sql, const std::function<void(SQLite::Statement&)>& visit);
+    /// Returns the mark that it has written.
+    std::string write_fleet_mark();
     void write_swarms(const Changes& changes);
     void write_peers(const Changes& changes);
     void write_channels(const Changes& changes);
 
     std::unique_ptr<StoreFile> file_;
+    FleetClaim claim_;
+    std::string fleet_mark_;  ///< as it is stored
 };
 
 }  // namespace shoal::tracker

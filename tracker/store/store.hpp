@@ -2,10 +2,15 @@
 
 #include <functional>
 #include <stdexcept>
+#include <string>
 
 #include "tracker/model/change_source.hpp"
 
 namespace shoal::tracker {
+
+/// Gets the mark of the fleet that stored state belongs to, and returns the mark that it has from now on. An
+/// empty mark is that of no fleet. Throws Error if this tracker must not use the state.
+using FleetClaim = std::function<std::string(const std::string&)>;
 
 /// Keeps the swarms outside of the process. Whatever it writes to, it holds what tests/tracker/
 /// store_contract_test.cpp asks of it. Used from one thread at a time.

@@ -25,7 +25,7 @@ constexpr int kBusyTimeoutMs = 500;
 constexpr const char* kNowhere = ":memory:";
 
 FileLock lock_database(const fs::path& file) {
-    FileLock lock(file, 0644);
+    FileLock lock(file, 0600);
     if (lock.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, file.native(), "another tracker is using this database",
                     "stop it, or choose another file with --db");
@@ -124,6 +124,11 @@ void StoreFile::open() {
     // KiB; half of what SQLite takes. Each batch goes through the file once, in its order.
     database_.exec("PRAGMA cache_size = -1024");
     migrate(database_);
+    // It holds info-hashes and channel files. A file of another user stays as it is.
+    std::error_code ignored;
+    for (const char* suffix : {"", "-wal", "-shm"})
+        fs::permissions(beside(suffix), fs::perms::group_all | fs::perms::others_all,
+                        fs::perm_options::remove, ignored);
     is_open_ = true;
 }
 

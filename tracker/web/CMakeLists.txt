@@ -10,6 +10,7 @@ add_library(shoal_tracker_web STATIC
   api_query.cpp
   channel_history.cpp channel_routes.cpp
   channel_status.cpp
+  credentials.cpp
   fleet_gate.cpp
   head_streams.cpp
   host_report.cpp
@@ -26,4 +27,4 @@ add_library(shoal_tracker_web STATIC
 target_link_libraries(shoal_tracker_web
   PUBLIC shoal_fleet shoal_http shoal_metrics shoal_tracker_channels shoal_tracker_swarm
   PRIVATE shoal_manifest shoal_tracker_access shoal_tracker_desk shoal_tracker_protocol shoal_warnings
-    nlohmann_json::nlohmann_json OpenSSL::Crypto)
+    nlohmann_json::nlohmann_json)

@@ -1,7 +1,6 @@
 #include "tracker/web/api.hpp"
 
 #include <fmt/format.h>
-#include <openssl/crypto.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -16,6 +15,7 @@
 #include "tracker/access/access_control.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/web/api_query.hpp"
+#include "tracker/web/credentials.hpp"
 #include "tracker/web/json_answer.hpp"
 #include "tracker/web/lease_routes.hpp"
 #include "tracker/web/registration.hpp"
@@ -54,6 +54,11 @@ Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& 
                            [this](const http::Request& request) {
                                return access_.lacks_newest_secret(
                                    fleet::parse_authorization(request.header("Authorization")).token);
+                           },
+                           [this](const http::Request& request, Role needed) {
+                               // In a fleet, the gate has checked the token.
+                               return access_.is_closed() || role_of(request) >= needed ||
+                                      is_local_caller(request);
                            }}) {}
 
 bool Api::owns(std::string_view path) {
@@ -77,6 +82,18 @@ void Api::handle(const http::Request& request, http::Response& response) {
     if (!reads(request)) return answer_method_not_allowed(response, "GET, HEAD");
     if (path == kEvents) return events(response);
     answer_json(response, status_json(vitals_(), now_()));
+}
+
+bool Api::admits(const http::Request& request) const {
+    const std::string_view path = request.path;
+    if (!owns(path) && path != "/" && path != "/metrics") return true;
+    // Like a scrape, these need a hash, and list nothing.
+    if (path.starts_with(kLeasesPath) || AnswerRoutes::owns(path)) return true;
+    if (ChannelRoutes::checks_access_keys(request) || is_local_caller(request)) return true;
+    // A publisher asks whether its release has a seed.
+    if (!reads(request) || !path.starts_with(kTorrents) || path == kTorrents) return false;
+    const auto info_hash = parse_info_hash(path.substr(kTorrents.size() + 1));
+    return info_hash && channels_.has_key_to_release(request, *info_hash);
 }
 
 std::size_t Api::body_limit(const http::Request& request) const {
@@ -234,10 +251,7 @@ Role Api::role_of(const http::Request& request) const {
     const std::string& token = sent.token;
     // A browser also sends its password with requests from other sites' pages, so a password may only read.
     const Role most = sent.basic ? Role::kRead : Role::kOperate;
-    // In constant time, so that nobody can feel their way along the token.
-    const auto& admin = admin_token_;
-    const bool is_admin = admin && token.size() == admin->size() &&
-                          CRYPTO_memcmp(token.data(), admin->data(), token.size()) == 0;
+    const bool is_admin = admin_token_ && fleet::same_secret(token, *admin_token_);
     return std::min(most, is_admin ? Role::kOperate : access_.role_of(token));
 }
 
@@ -255,10 +269,6 @@ bool Api::allows(const http::Request& request, Role needed, http::Response& resp
 
 bool Api::authorized(const http::Request& request, http::Response& response) const {
     if (may_operate(request)) return true;
-    if (!admin_token_ && !access_.asks_for_tokens()) {
-        answer_error(response, 403, "this tracker was started without --admin-token");
-        return false;
-    }
     response.headers.emplace_back("WWW-Authenticate", "Bearer");
     answer_error(response, 401, "send the admin token as 'Authorization: Bearer TOKEN'");
     return false;

@@ -27,7 +27,7 @@ class SwarmTable;
 /// Everything under /api/: each answer is JSON (but the events), also each error. Thread-safe.
 class Api {
   public:
-    /// @param admin_token  lets its bearer register torrents; none: nobody can
+    /// @param admin_token  lets its bearer do everything, beside the tokens of `access`
     /// @param persist  writes what has changed; true when it is on the disk, or where there is no store
     Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& leases,
         std::optional<std::string> admin_token, std::function<UnixSeconds()> now,
@@ -38,6 +38,9 @@ class Api {
 
     /// What the token in its Authorization header allows.
     [[nodiscard]] Role role_of(const http::Request& request) const;
+
+    /// Whether a tracker without a fleet lets a route see this request, although it has no token.
+    [[nodiscard]] bool admits(const http::Request& request) const;
 
     /// How long a request's body may be: a manifest needs more than others, from who may send one.
     [[nodiscard]] std::size_t body_limit(const http::Request& request) const;

@@ -16,6 +16,7 @@
 #include "common/text/text.hpp"
 #include "tracker/web/channel_history.hpp"
 #include "tracker/web/channel_status.hpp"
+#include "tracker/web/credentials.hpp"
 #include "tracker/web/host_report.hpp"
 #include "tracker/web/host_routes.hpp"
 #include "tracker/web/json_answer.hpp"
@@ -27,6 +28,9 @@ constexpr std::string_view kChannels = "/api/v1/channels";
 constexpr std::string_view kRelease = "release=";
 constexpr std::string_view kRootVersion = "part=root&version=";
 constexpr std::string_view kRecovered = ", recovered from a follower";
+// The same for both causes, so that names cannot be guessed.
+constexpr std::string_view kNotShown =
+    "there is no such channel, or the request is not from its channel file";
 constexpr std::string_view kNotWritten =
     "the change is in effect, but the database cannot be written, so a restart would undo it; check /healthz "
     "and the log, then repeat the request";
@@ -102,6 +106,27 @@ bool ChannelRoutes::owns(std::string_view path) {
            (path.starts_with(kChannels) && path[kChannels.size()] == '/');
 }
 
+bool ChannelRoutes::checks_access_keys(const http::Request& request) {
+    return has_access_keys(request) && owns(request.path) && request.path != kChannels &&
+           (request.path != kHostsPath || request.method == "POST");
+}
+
+bool ChannelRoutes::has_key_to_release(const http::Request& request, const InfoHash& release) const {
+    if (!has_access_keys(request)) return false;
+    const auto is_it = [&](const KeptRelease& kept) {
+        return std::ranges::count(kept.info_hashes, release) > 0;
+    };
+    return std::ranges::any_of(channels_.table.all(), [&](const ChannelView& view) {
+        return std::ranges::any_of(view.releases, is_it) && has_access_key(request, view);
+    });
+}
+
+bool ChannelRoutes::may_use(const http::Request& request, std::string_view name, Role needed) const {
+    if (calls_.is_trusted(request, needed)) return true;
+    const auto view = channels_.table.find(name);
+    return view && has_access_key(request, *view);
+}
+
 void ChannelRoutes::handle(const http::Request& request, http::Response& response) {
     if (request.path == kHostsPath) return hosts(request, response);
     if (request.path == kChannels) {
@@ -110,8 +135,12 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
         return answer_method_not_allowed(response, "GET, HEAD, POST");
     }
     const std::string_view name = request.path.substr(kChannels.size() + 1);
-    if (reads(request)) return read(request, name, response);
     if (request.method == "PUT" && request.query == "host") return take_report(request, name, response);
+    // A root yields the access key, with which a reader could report.
+    const bool only_reads = reads(request) && !request.query.starts_with("part=root");
+    if (!may_use(request, name, only_reads ? Role::kRead : Role::kReport))
+        return answer_error(response, 404, kNotShown);
+    if (reads(request)) return read(request, name, response);
     if (request.method == "PUT" && request.query == "release") return take_release(request, name, response);
     if (request.method == "PUT") return publish(request, name, response);
     // Not PUT: an older tracker would read the body as a publication.
@@ -173,7 +202,7 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
             "'part=root', 'part=root&version=NUMBER', "
             "'release=DIGEST', 'status', 'hosts', 'log', 'events' and 'events=once', or none");
     }
-    // What followers need is signed, and names no host: that stays open.
+    // What followers need is signed, and names no host: that needs no role.
     const bool of_hosts = query == "status" || query == "hosts" || query == "log";
     if (of_hosts && !calls_.allows(request, Role::kRead, response)) return;
     const auto view = channels_.table.find(name);
@@ -306,7 +335,8 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
                                 http::Response& response) {
     const std::int64_t now = calls_.now();
     const auto view = channels_.table.find(name);
-    if (!view) answer_error(response, 404, "there is no such channel");
+    if (view && !may_use(request, name, Role::kReport)) return answer_error(response, 404, kNotShown);
+    if (!view) answer_error(response, 404, kNotShown);
     try {
         std::string head;
         bool continues = false;
@@ -407,6 +437,7 @@ void ChannelRoutes::remove(const http::Request& request, std::string_view name, 
     if (!channels_.table.remove(name)) return answer_error(response, 404, "there is no such channel");
     channels_.hosts.forget_channel(name);
     channels_.log.forget_channel(name);
+    tell(name);
     if (!calls_.persist())
         return answer_error(response, 503,
                             "the channel is removed, but the database cannot be written, so a restart would "
@@ -422,15 +453,17 @@ void ChannelRoutes::hosts(const http::Request& request, http::Response& response
     } else if (request.method != "POST") {
         answer_method_not_allowed(response, "GET, HEAD, POST");
     } else if (request.query == "events") {
-        streams_.listen_to_all(request.body, now, response);
+        const auto is_shown = [&](std::string_view name) { return may_use(request, name, Role::kRead); };
+        streams_.listen_to_all(request.body, is_shown, now, response);
     } else {
-        take_host_reports(request, machines_, channels_, now,
+        take_host_reports(request, calls_.is_trusted(request, Role::kReport), machines_, channels_, now,
                           std::bind_front(&ChannelRoutes::take_report, this), response);
     }
 }
 
 void ChannelRoutes::tell(std::string_view name) {
-    if (const auto view = channels_.table.find(name)) streams_.send(*view, calls_.now());
+    const auto view = channels_.table.find(name);
+    view ? streams_.send(*view, calls_.now()) : streams_.close(name);
 }
 
 void ChannelRoutes::remind() {

@@ -31,12 +31,19 @@ class ChannelRoutes {
         std::function<void(const channel::Release&)> published;
         /// Whether the request comes from a host without the fleet's newest secret.
         std::function<bool(const http::Request&)> lacks_newest_secret;
+        /// Whether the request needs no access key for what this role may do.
+        std::function<bool(const http::Request&, Role)> is_trusted;
     };
 
     ChannelRoutes(Channels& channels, Calls calls);
 
     [[nodiscard]] static bool owns(std::string_view path);
     void handle(const http::Request& request, http::Response& response);
+
+    /// Whether the request has access keys, and its route deals only with the channels that they fit.
+    [[nodiscard]] static bool checks_access_keys(const http::Request& request);
+    /// Whether it has the access key of a channel that keeps this release.
+    [[nodiscard]] bool has_key_to_release(const http::Request& request, const InfoHash& release) const;
 
     /// How many bytes a body may have with a publisher's or the admin token; without one the API's own limit
     /// holds.
@@ -48,10 +55,12 @@ class ChannelRoutes {
     /// Says the current heads again to who listens: a head that came between a listener's first answer and
     /// its joining would else be lost, and a connection that says nothing may be cut. Called once a second.
     void remind();
-    /// Says a channel's current head to who listens.
+    /// Says a channel's current head to who listens, or ends their streams if it is gone.
     void tell(std::string_view name);
 
   private:
+    /// Whether the channel exists for the sender of the request.
+    [[nodiscard]] bool may_use(const http::Request& request, std::string_view name, Role needed) const;
     void list(const http::Request& request, http::Response& response) const;
     void put_root(const http::Request& request, http::Response& response);
     void read(const http::Request& request, std::string_view name, http::Response& response);

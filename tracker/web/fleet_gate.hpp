@@ -1,5 +1,6 @@
 #pragma once
 
+#include <filesystem>
 #include <memory>
 #include <set>
 
@@ -7,23 +8,27 @@
 #include "common/fleet/watched_fleet.hpp"
 #include "common/http/event_channel.hpp"
 #include "common/http/message.hpp"
+#include "tracker/access/own_token.hpp"
 
 namespace shoal::tracker {
 
 class AccessControl;
 class Api;
 
-/// With a fleet file, refuses every HTTP request that has no valid token, before any route sees it. Announces
-/// and scrapes do not pass here: AccessControl::admit() checks their keys. Thread-safe.
+/// Refuses HTTP requests before any route sees them: with a fleet file all that have no valid token, and
+/// otherwise those that Api::admits() does not. Announces and scrapes do not pass here:
+/// AccessControl::admit() checks their keys. Thread-safe.
 class FleetGate {
   public:
-    FleetGate(fleet::WatchedFleet& fleet, AccessControl& access, const Api& api);
+    /// Call refresh() before the first announce. @param token_file  see OwnToken
+    FleetGate(fleet::WatchedFleet& fleet, AccessControl& access, const Api& api,
+              std::filesystem::path token_file);
 
-    /// Applies a changed fleet file, and then closes all event streams so that their clients authenticate
-    /// again. @param force  see WatchedFleet::refresh()
+    /// Applies a changed fleet file or token, and then closes all event streams so that their clients
+    /// authenticate again. @param force  see WatchedFleet::refresh()
     void refresh(bool force = false);
 
-    /// If it returns false, it has written the response, which is the same for every path but /healthz.
+    /// If it returns false, it has written the response, which tells nothing about the content.
     [[nodiscard]] bool admits(const http::Request& request, http::Response& response);
     /// Must see the response to every admitted request.
     void track_stream(const http::Response& response);
@@ -33,6 +38,7 @@ class FleetGate {
     AccessControl& access_;
     const Api& api_;
     Mutex mutex_;
+    OwnToken own_token_ SHOAL_GUARDED_BY(mutex_);
     std::shared_ptr<const fleet::Fleet> applied_ SHOAL_GUARDED_BY(mutex_);
     std::set<std::shared_ptr<http::EventChannel>> streams_ SHOAL_GUARDED_BY(mutex_);
 };

@@ -41,7 +41,8 @@ void HeadStreams::listen(const ChannelView& view, bool stays, std::int64_t now, 
     if (stays) response.events = shared_stream(of_one_[view.name]);
 }
 
-void HeadStreams::listen_to_all(std::string_view names, std::int64_t now, http::Response& response) {
+void HeadStreams::listen_to_all(std::string_view names, const std::function<bool(std::string_view)>& is_shown,
+                                std::int64_t now, http::Response& response) {
     constexpr std::size_t kMaxNames = 1000;
     const nlohmann::json list = try_parse_json(names);
     const auto is_name = [](const nlohmann::json& one) {
@@ -50,19 +51,21 @@ void HeadStreams::listen_to_all(std::string_view names, std::int64_t now, http::
     if (!list.is_array() || list.size() > kMaxNames || !std::all_of(list.begin(), list.end(), is_name))
         return answer_error(response, 400, "the body must be a list of at most 1000 names of channels");
     auto wanted = list.get<Names>();
-    start_events("heads", data_of(wanted, now), response);
-    std::erase_if(wanted, [this](const std::string& name) { return !table_.find(name); });
+    std::erase_if(wanted, [&](const std::string& name) { return !table_.find(name) || !is_shown(name); });
+    nlohmann::json data = data_of(wanted, now);
+    for (const nlohmann::json& name : list) data.emplace(name.get<std::string>(), nullptr);
+    start_events("heads", dump_json(data), response);
     const Lock lock(mutex_);
     response.events = shared_stream(of_several_[wanted]);
 }
 
-std::string HeadStreams::data_of(const Names& names, std::int64_t now) const {
+nlohmann::json HeadStreams::data_of(const Names& names, std::int64_t now) const {
     nlohmann::json data = nlohmann::json::object();
     for (const std::string& name : names) {
         const auto view = table_.find(name);
         data[name] = view ? nlohmann::json(head_data(*view, now)) : nlohmann::json();
     }
-    return dump_json(data);
+    return data;
 }
 
 void HeadStreams::send(const ChannelView& view, std::int64_t now) {
@@ -73,6 +76,13 @@ void HeadStreams::send(const ChannelView& view, std::int64_t now) {
     for (const auto& [names, known] : of_several_)
         if (const auto stream = known.lock(); stream && names.contains(view.name))
             stream->publish("heads", named);
+}
+
+void HeadStreams::close(std::string_view name) {
+    const Lock lock(mutex_);
+    if (const auto stream = of_one_[std::string(name)].lock()) stream->disconnect_all();
+    for (const auto& [names, known] : of_several_)
+        if (const auto stream = known.lock(); stream && names.contains(name)) stream->disconnect_all();
 }
 
 void HeadStreams::repeat(std::int64_t now) {
@@ -86,7 +96,7 @@ void HeadStreams::repeat(std::int64_t now) {
             stream->publish("head", dump_json(head_data(*view, now)));
     }
     for (const auto& [names, known] : of_several_)
-        if (const auto stream = known.lock()) stream->publish("heads", data_of(names, now));
+        if (const auto stream = known.lock()) stream->publish("heads", dump_json(data_of(names, now)));
 }
 
 }  // namespace shoal::tracker

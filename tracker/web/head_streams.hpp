@@ -1,7 +1,9 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,16 +26,20 @@ class HeadStreams {
     void listen(const ChannelView& view, bool stays, std::int64_t now, http::Response& response);
     /// Starts the events "heads", each of which has an object with the data of some channels by their names.
     /// @param names  a JSON array
-    void listen_to_all(std::string_view names, std::int64_t now, http::Response& response);
+    /// @param is_shown  false: that channel is treated like one that does not exist
+    void listen_to_all(std::string_view names, const std::function<bool(std::string_view)>& is_shown,
+                       std::int64_t now, http::Response& response);
 
     void send(const ChannelView& view, std::int64_t now);
+    /// Ends the streams of a channel, whose listeners must not hear of another with its name.
+    void close(std::string_view name);
     /// Sends all current heads again.
     void repeat(std::int64_t now);
 
   private:
     using Names = std::set<std::string, std::less<>>;
 
-    [[nodiscard]] std::string data_of(const Names& names, std::int64_t now) const;
+    [[nodiscard]] nlohmann::json data_of(const Names& names, std::int64_t now) const;
 
     const ChannelTable& table_;
     Mutex mutex_;

@@ -53,26 +53,31 @@ void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view q
     answer_json(response, dump_json(Json{{"now", now}, {"hosts", std::move(hosts)}}));
 }
 
-void take_host_reports(const http::Request& request, MachineTable& machines, Channels& channels,
-                       std::int64_t now, const TakeReport& take, http::Response& response) try {
+void take_host_reports(const http::Request& request, bool is_trusted, MachineTable& machines,
+                       Channels& channels, std::int64_t now, const TakeReport& take,
+                       http::Response& response) try {
     const nlohmann::json body = try_parse_json(request.body);
     MachineReport report = read_machine_report(body, now);
     if (report.host.empty()) return answer_error(response, 400, "'host' is missing");
-    if (body.value("left", false)) {
+    const bool has_left = body.value("left", false);
+    if (has_left && !is_trusted) return answer_error(response, 401, "'left' needs a token");
+    if (has_left) {
         machines.forget(report.host);
         for (const ChannelView& channel : channels.table.all())
             channels.hosts.forget(channel.name, report.host, now);
-    } else if (!machines.report(std::move(report))) {
-        return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
     }
+    bool is_known = is_trusted;
     nlohmann::json answers = nlohmann::json::array();
     for (const nlohmann::json& one : body.value("reports", nlohmann::json::array())) {
         http::Request inner = request;
         inner.body = one.at("body").get_ref<const std::string&>();
         http::Response answer;
         take(inner, one.at("channel").get_ref<const std::string&>(), answer);
+        is_known = is_known || answer.status == 200;
         answers.push_back({{"status", answer.status}, {"body", answer.body}});
     }
+    if (is_known && !has_left && !machines.report(std::move(report)))
+        return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
     answer_json(response, dump_json(nlohmann::json{{"answers", std::move(answers)}}));
 } catch (const nlohmann::json::exception&) {
     answer_error(response, 400, "the body is not the report of a host");

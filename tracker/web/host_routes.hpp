@@ -18,7 +18,9 @@ void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view q
 using TakeReport = std::function<void(const http::Request&, std::string_view channel, http::Response&)>;
 
 /// Answers POST, whose body has a daemon's own report and those on its channels.
-void take_host_reports(const http::Request& request, MachineTable& machines, Channels& channels,
-                       std::int64_t now, const TakeReport& take, http::Response& response);
+/// @param is_trusted  false: its own report counts only if one on a channel does
+void take_host_reports(const http::Request& request, bool is_trusted, MachineTable& machines,
+                       Channels& channels, std::int64_t now, const TakeReport& take,
+                       http::Response& response);
 
 }  // namespace shoal::tracker

@@ -67,13 +67,16 @@ void write_health(const Vitals& vitals, http::Response& response) {
 void answer_status(Api& api, const http::Request& request, http::Response& response) {
     const std::string_view path = request.path;
     if (Api::owns(path)) return api.handle(request, response);
-    if (path != "/" && path != "/healthz" && path != "/metrics") return not_found(response);
+    if (path != "/" && path != "/healthz" && path != "/livez" && path != "/metrics")
+        return not_found(response);
     if (!reads(request)) {
         response.status = 405;
         response.headers.emplace_back("Allow", "GET, HEAD");
         response.body = "only GET and HEAD are allowed\n";
     } else if (path == "/") {
         write_page(response);
+    } else if (path == "/livez") {
+        response.body = "ok\n";
     } else if (path == "/healthz") {
         write_health(api.vitals(), response);
     } else {

@@ -75,6 +75,7 @@ ChannelFollowers::Followed& ChannelFollowers::insert(FollowRecord record, Follow
 }
 
 void ChannelFollowers::listen(Followed& one) {
+    use_access_key(one);
     one.feeds.clear();
     one.roots.clear();
     std::vector<std::string> urls;
@@ -89,7 +90,12 @@ void ChannelFollowers::listen(Followed& one) {
     one.package->use_trackers(one.trackers);
 }
 
+void ChannelFollowers::use_access_key(const Followed& one) {
+    if (!fleet_.current()) http_.set_access_key(one.follower->name(), one.follower->root().access_key);
+}
+
 bool ChannelFollowers::update_trackers(Followed& one) {
+    use_access_key(one);
     if (fleet_.channel_trackers(one.follower->root().trackers) == one.trackers) return false;
     log::info("a channel has other trackers", {{"channel", one.follower->name()}});
     listen(one);

@@ -97,6 +97,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void stop(Followed& one);
     [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
+    /// A member of a fleet has a token instead.
+    void use_access_key(const Followed& one);
     void replace_host_id();
     /// Makes the periodic reports due: of the host itself, and of all channels.
     void report_host(Time now);

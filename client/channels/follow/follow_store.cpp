@@ -69,7 +69,7 @@ std::vector<FollowRecord> FollowStore::load(std::string_view extension) const {
 }
 
 void FollowStore::save(std::string_view channel, const FollowRecord& record) const {
-    write_file_atomically(folder_ / file_name(channel, ".json"), write_record(record), Overwrite::kYes, 0640);
+    write_file_atomically(folder_ / file_name(channel, ".json"), write_record(record), Overwrite::kYes, 0600);
 }
 
 void FollowStore::remove(std::string_view channel) const {
@@ -80,7 +80,7 @@ void FollowStore::remove(std::string_view channel) const {
 
 void FollowStore::save_unfollowed(const FollowRecord& record) const {
     try {
-        write_file_atomically(folder_ / unfollowed_name(record), write_record(record), Overwrite::kYes, 0640);
+        write_file_atomically(folder_ / unfollowed_name(record), write_record(record), Overwrite::kYes, 0600);
     } catch (const Error& failure) {
         log::warning("'shoal clean' will not find these releases",
                      {{"directory", record.folder}, {"why", failure.what()}});

@@ -1,11 +1,13 @@
 #include "client/channels/init/fleet_setup.hpp"
 
 #include <fmt/format.h>
+#include <grp.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <functional>
 
@@ -27,16 +29,27 @@ using fleet::StandardClient;
 
 constexpr unsigned kPrivateFile = 0600;
 constexpr unsigned kPrivateDirectory = 0700;
-constexpr unsigned kFleetFileMode = 0640;
+constexpr unsigned kFileOfServices = 0640;
+
+/// Whether the packaged services read the fleet file through this group.
+bool is_group_of_services(gid_t id) {
+    constexpr std::size_t kMaxEntryBytes = 16 << 10;
+    std::array<char, kMaxEntryBytes> buffer{};
+    group entry{};
+    group* found = nullptr;
+    ::getgrnam_r("shoal-fleet", &entry, buffer.data(), buffer.size(), &found);
+    return found != nullptr && found->gr_gid == id;
+}
 
 /// Returns the SHA-256 of the new token.
 std::string create_token(const fs::path& path) {
     const std::string token = fleet::new_secret();
-    write_file_atomically(path, token + "\n", Overwrite::kNo, kPrivateFile);
+    write_file_atomically(path, token + "\n", Overwrite::kYes, kPrivateFile);
     return sha256_hex(token);
 }
 
 /// The new file keeps the owner, group and mode of the old one, on which the services' access depends.
+/// Only the user's primary group, which nobody has chosen and all users may share, loses its access.
 void edit_fleet_file(const fs::path& link_or_file, const std::function<void(FleetFile&)>& edit) {
     const fs::path path = fs::canonical(link_or_file);
     const FileDescriptor directory = open_directory(path.parent_path());
@@ -46,6 +59,7 @@ void edit_fleet_file(const fs::path& link_or_file, const std::function<void(Flee
     edit(file);
     struct stat old {};
     if (::stat(path.c_str(), &old) != 0) throw file_error(path.string(), errno);
+    if (old.st_gid == ::getegid() && !is_group_of_services(old.st_gid)) old.st_mode &= S_IRWXU;
     const fs::path next = path.parent_path() / fmt::format(".{}.new", path.filename().string());
     write_file_atomically(next, fleet::fleet_file_text(file), Overwrite::kYes, kPrivateFile);
     if (::chown(next.c_str(), old.st_uid, old.st_gid) != 0 ||
@@ -88,13 +102,15 @@ void create_fleet(const fs::path& path, const std::vector<std::string>& trackers
         file.operator_token_sha256 = create_token(files.token);
         file.read_token_sha256 = create_token(files.read_token);
         file.secrets = {fleet::new_secret()};
-        write_file_atomically(path, fleet::fleet_file_text(file), Overwrite::kNo, kFleetFileMode);
+        write_file_atomically(path, fleet::fleet_file_text(file), Overwrite::kNo, kPrivateFile);
     } catch (const Error&) {
         delete_recursively(files.directory);
         throw;
     }
-    // The services read the file through its group, whatever the operator's umask is.
-    if (const int error = change_mode(path, kFleetFileMode)) throw file_error(path.string(), error);
+    struct stat created {};
+    if (::stat(path.c_str(), &created) != 0) throw file_error(path.string(), errno);
+    if (!is_group_of_services(created.st_gid)) return;
+    if (const int error = change_mode(path, kFileOfServices)) throw file_error(path.string(), error);
 }
 
 void set_fleet_tls(const fs::path& path, bool tls) {
@@ -131,6 +147,16 @@ std::size_t retire_secrets(const fs::path& path) {
         file.secrets.erase(file.secrets.begin(), file.secrets.end() - 1);
     });
     return count;
+}
+
+void replace_tokens(const fs::path& path) {
+    edit_fleet_file(path, [files = OperatorFiles(path)](FleetFile& file) {
+        if (!fs::is_directory(files.directory))
+            throw Error(ExitCode::kUsage, files.directory.string(), "it is missing",
+                        "run this command where 'shoal init' ran");
+        file.operator_token_sha256 = create_token(files.token);
+        file.read_token_sha256 = create_token(files.read_token);
+    });
 }
 
 fs::path admit_client(const fs::path& path, const std::string& client) {

@@ -19,6 +19,9 @@ std::size_t add_secret(const std::filesystem::path& path);
 /// Removes all secrets but the newest, and returns how many it removed.
 std::size_t retire_secrets(const std::filesystem::path& path);
 
+/// Replaces the operator's two tokens, in their files and in the fleet file.
+void replace_tokens(const std::filesystem::path& path);
+
 /// Returns the file that holds the client's announce URLs, one per line.
 /// @param client  NAME=ADDRESS
 std::filesystem::path admit_client(const std::filesystem::path& path, const std::string& client);

@@ -64,7 +64,7 @@ Heard ask_trackers(const channel::Root& root, const FleetAccess& fleet) {
     Heard heard;
     for (const std::string& url : fleet.channel_trackers(root.trackers)) {
         try {
-            const ChannelTracker tracker(url, fleet);
+            const ChannelTracker tracker(url, fleet, root);
             const std::string bytes = tracker.publication(root.name);
             if (bytes.empty())
                 throw Error(ExitCode::kFailed, tracker.url(),

@@ -88,7 +88,7 @@ std::optional<channel::SignedRoot> root_from_fleet_trackers(const std::string& n
 bool a_tracker_lacks(const channel::Root& root, const FleetAccess& fleet) {
     return std::ranges::any_of(fleet.channel_trackers(root.trackers), [&](const std::string& url) {
         try {
-            return ChannelTracker(url, fleet).root(root.name, root.version).empty();
+            return ChannelTracker(url, fleet, root).root(root.name, root.version).empty();
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer) throw;
             return false;

@@ -36,6 +36,10 @@ std::string channels_url(std::string_view announce_url) {
     return fetch::TrackerApi{std::string(announce_url)}.url("channels");
 }
 
+void add_access_keys(fetch::HttpRequest& request, std::string_view keys) {
+    if (!keys.empty()) request.headers.push_back(fmt::format("{}: {}", channel::kAccessKeysHeader, keys));
+}
+
 ChannelTracker::ChannelTracker(std::string_view announce_url, const FleetAccess& fleet,
                                const std::optional<std::string>& token)
     : url_(channels_url(announce_url)),
@@ -49,6 +53,7 @@ ChannelTracker::Answer ChannelTracker::call(const std::string& method, const std
     request.body = body;
     request.timeout = timeout;
     request.headers.emplace_back("Content-Type: application/octet-stream");
+    add_access_keys(request, access_key_);
     if (!change.empty())
         request.headers.push_back(fmt::format("{}: {}", channel::kChangeHeader, encode_base64(change)));
     request.advice = "is shoal-tracker running there? The channel's file names the address";
@@ -118,8 +123,9 @@ std::string ChannelTracker::root(const std::string& name, std::optional<std::int
 
 std::optional<std::int64_t> ChannelTracker::seeds(const std::string& info_hash) const {
     // This request only reads, so it has no token except the fleet's.
-    const auto request =
+    auto request =
         fetch::TrackerApi{api_.tracker, api_.authorize}.request("GET", "torrents/" + info_hash + "?limit=1");
+    add_access_keys(request, access_key_);
     const fetch::HttpAnswer answer = fetch::send_for_answer(request, kMostBytes);
     const auto swarm = try_parse_json(answer.body);
     if (!swarm.is_object() || !swarm.contains("seeds") || !swarm["seeds"].is_number_integer())

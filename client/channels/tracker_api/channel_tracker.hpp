@@ -18,6 +18,10 @@ namespace shoal::client {
 /// "http://10.0.0.1:6969/announce" -> "http://10.0.0.1:6969/api/v1/channels". Throws Error (kUsage).
 std::string channels_url(std::string_view announce_url);
 
+/// Adds the header with the access keys of channels, unless there are none.
+/// @param keys  separated by commas
+void add_access_keys(fetch::HttpRequest& request, std::string_view keys);
+
 /// The tracker has answered, and does not have what was asked for (kFailed).
 struct NotAtTracker : Error {
     using Error::Error;
@@ -31,6 +35,12 @@ class ChannelTracker {
     /// none
     ChannelTracker(std::string_view announce_url, const FleetAccess& fleet,
                    const std::optional<std::string>& token = {});
+    /// For who has the channel's file, which takes the place of a token outside a fleet.
+    ChannelTracker(std::string_view announce_url, const FleetAccess& fleet, const channel::Root& root,
+                   const std::optional<std::string>& token = {})
+        : ChannelTracker(announce_url, fleet, token) {
+        access_key_ = root.access_key;
+    }
 
     [[nodiscard]] const std::string& url() const { return url_; }
 
@@ -90,6 +100,7 @@ class ChannelTracker {
     std::string url_;  ///< of /api/v1/channels
     fetch::TrackerApi api_;
     bool takes_token_;
+    std::string access_key_;
 };
 
 /// No answer may be larger.

@@ -49,7 +49,7 @@ std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std
 ChannelTrackers::ChannelTrackers(const channel::Root& root, const FleetAccess& fleet,
                                  const std::string& token, std::function<void(const std::string&)> warn)
     : root_(root), announce_urls_(fleet.channel_trackers(root.trackers)), warn_(std::move(warn)) {
-    for (const std::string& url : announce_urls_) trackers_.emplace_back(url, fleet, token);
+    for (const std::string& url : announce_urls_) trackers_.emplace_back(url, fleet, root, token);
 }
 
 void ChannelTrackers::each(const std::function<void(const ChannelTracker&)>& ask) const {

@@ -18,7 +18,7 @@ channel::SignedRoot newest_root(channel::SignedRoot root, const FleetAccess& fle
         // A new root may name trackers that have more.
         for (const std::string& url : fleet.channel_trackers(root.root.trackers)) {
             try {
-                const ChannelTracker tracker(url, fleet);
+                const ChannelTracker tracker(url, fleet, root.root);
                 for (; taken < channel::kMostEarlierRoots; ++taken) {
                     const std::string file = tracker.root(root.root.name, root.root.version + 1);
                     if (file.empty()) break;

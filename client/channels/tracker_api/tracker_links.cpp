@@ -1,7 +1,9 @@
 #include "client/channels/tracker_api/tracker_links.hpp"
 
+#include <set>
 #include <utility>
 
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "client/channels/tracker_api/channel_tracker.hpp"
@@ -22,10 +24,12 @@ bool refuses_route(const TrackerLinks::News& news) {
 }
 
 fetch::HttpRequest hosts_request(const std::string& server, const std::string& query,
-                                 const nlohmann::json& body) {
+                                 const nlohmann::json& body, std::set<std::string> access_keys) {
     fetch::HttpRequest request = fetch::TrackerApi{server}.request("POST", "hosts" + query);
     request.body = dump_json(body);
     request.headers = {"Content-Type: application/json"};
+    access_keys.erase("");
+    add_access_keys(request, fmt::format("{}", fmt::join(access_keys, ",")));
     return request;
 }
 
@@ -42,15 +46,23 @@ TrackerLinks::TrackerLinks(const fetch::Authorize& authorize, std::function<nloh
       direct_{fetch::HttpLoop(0, authorize)},
       limited_{fetch::HttpLoop(1, authorize)} {}
 
+std::string TrackerLinks::access_key(const std::string& channel) const {
+    const auto found = access_keys_.find(channel);
+    return found == access_keys_.end() ? "" : found->second;
+}
+
 bool TrackerLinks::merge(fetch::HttpRequest& request, std::string_view query,
                          std::map<Id, Merged> Link::*into) {
     constexpr std::string_view kChannels = "/api/v1/channels/";
     const std::string url = request.url;
     const std::size_t path = url.find(kChannels);
-    if (path == std::string::npos || !url.ends_with(query)) return false;
-    Link& link = links_[url.substr(0, path)];
+    if (path == std::string::npos) return false;
     const std::size_t name = path + kChannels.size();
-    (link.*into)[last_] = {url.substr(name, url.size() - query.size() - name), std::move(request)};
+    const std::string channel = url.substr(name, url.find('?', name) - name);
+    add_access_keys(request, access_key(channel));
+    if (!url.ends_with(query)) return false;
+    Link& link = links_[url.substr(0, path)];
+    (link.*into)[last_] = {channel, std::move(request)};
     if (into == &Link::listeners) link.has_new_listener = true;
     return true;
 }
@@ -110,19 +122,25 @@ void TrackerLinks::open_stream(const std::string& server, Link& link) {
     if (link.stream != 0) direct_.http.cancel(std::exchange(link.stream, 0));
     link.events.clear();
     std::vector<std::string> names;
-    for (const auto& [id, one] : link.listeners) names.push_back(one.channel);
-    if (!names.empty()) link.stream = direct_.http.listen(hosts_request(server, "?events", names));
+    std::set<std::string> keys;
+    for (const auto& [id, one] : link.listeners) {
+        names.push_back(one.channel);
+        keys.insert(access_key(one.channel));
+    }
+    if (!names.empty()) link.stream = direct_.http.listen(hosts_request(server, "?events", names, keys));
 }
 
 void TrackerLinks::send_reports(const std::string& server, Link& link) {
     constexpr std::size_t kMaxReports = 100;  // well within a tracker's limit for a body
     nlohmann::json body = describe_host_();
+    std::set<std::string> keys;
     for (const auto& [id, one] : link.reports) {
         if (link.batch.size() == kMaxReports) break;
         link.batch.push_back(id);
+        keys.insert(access_key(one.channel));
         body["reports"].push_back({{"channel", one.channel}, {"body", one.request.body}});
     }
-    fetch::HttpRequest request = hosts_request(server, "", body);
+    fetch::HttpRequest request = hosts_request(server, "", body, keys);
     request.timeout = std::chrono::seconds(10);
     link.request = direct_.http.ask(std::move(request), kMaxMergedBytes);
     link.report_is_due = false;

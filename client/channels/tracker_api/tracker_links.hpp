@@ -28,6 +28,8 @@ class TrackerLinks final : public fetch::HttpRequests {
     Id listen(fetch::HttpRequest request) override;
     void cancel(Id id) override;
 
+    /// Later requests for this channel carry the key. It stays for the report that the host has left.
+    void set_access_key(const std::string& channel, const std::string& key) { access_keys_[channel] = key; }
     /// Makes flush() send the host's own report to this tracker, even if no channel has one.
     void report_host(const std::string& announce_url);
     /// Sends what has been asked for since the last call.
@@ -62,7 +64,8 @@ class TrackerLinks final : public fetch::HttpRequests {
         std::string failure = "no tracker has answered yet";
     };
 
-    /// Returns false unless the URL is that of a channel, with this query.
+    [[nodiscard]] std::string access_key(const std::string& channel) const;
+    /// Adds the channel's access key. Returns false unless the URL is that of a channel, with this query.
     bool merge(fetch::HttpRequest& request, std::string_view query, std::map<Id, Merged> Link::*into);
     void open_stream(const std::string& server, Link& link);
     void send_reports(const std::string& server, Link& link);
@@ -70,9 +73,10 @@ class TrackerLinks final : public fetch::HttpRequests {
     static void take_answers(Link& link, const News& news, Time now, std::vector<News>& all);
 
     std::function<nlohmann::json()> describe_host_;
-    Loop direct_;                        ///< for streams and reports, which must not wait
-    Loop limited_;                       ///< for roots and manifests
-    std::map<std::string, Link> links_;  ///< by SCHEME://AUTHORITY
+    Loop direct_;                                     ///< for streams and reports, which must not wait
+    Loop limited_;                                    ///< for roots and manifests
+    std::map<std::string, Link> links_;               ///< by SCHEME://AUTHORITY
+    std::map<std::string, std::string> access_keys_;  ///< by channel
     Id last_ = 0;
 };
 

@@ -74,7 +74,8 @@ class StateStore::ManifestReader {
     std::optional<SQLite::Statement> query_ SHOAL_GUARDED_BY(mutex_);
 };
 
-StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience)
+StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience,
+                       const std::function<void()>& prepare)
     : folder_(std::move(folder)), database_file_(folder_ / "state.db") {
     make_directories(folder_);
     // Trackers' keys are in here.
@@ -94,7 +95,12 @@ StateStore::StateStore(fs::path folder, std::chrono::milliseconds patience)
                     "the file system does not support locks, which the state database needs",
                     "choose a --state-dir on a local file system");
     }
+    if (prepare) prepare();
     database_ = std::make_unique<Database>(database_file_);
+    // The directory's group may be that of all users.
+    for (const char* name : {"state.db", "state.db-wal", "state.db-shm"})
+        ::chmod((folder_ / name).c_str(), S_IRUSR | S_IWUSR);
+    ::chmod((folder_ / "manifests").c_str(), S_IRWXU);
     manifests_ = std::make_unique<ManifestReader>(database_file_);
     take_in_files();
 }
@@ -276,7 +282,7 @@ std::string StateStore::manifest_file(TorrentNumber torrent) const {
     const fs::path path = manifest_copy_path(folder_, torrent);
     if (file_holds(path, *bytes)) return path.string();
     std::error_code error;
-    fs::create_directory(path.parent_path(), error);
+    ::mkdir(path.parent_path().c_str(), S_IRWXU);
     // Not synced: one request may ask for thousands, and a damaged copy is replaced before it is named again.
     std::ofstream file(path, std::ios::binary);
     file << *bytes;

@@ -63,7 +63,9 @@ class StateStore {
   public:
     /// Creates the folder and locks it. A second daemon on it is an Error (kFailed).
     /// @param patience  how long to wait for one that is ending, say because it was killed
-    explicit StateStore(std::filesystem::path folder, std::chrono::milliseconds patience = {});
+    /// @param prepare   is called with the lock, before anything is opened
+    explicit StateStore(std::filesystem::path folder, std::chrono::milliseconds patience = {},
+                        const std::function<void()>& prepare = {});
     StateStore(const StateStore&) = delete;
     StateStore& operator=(const StateStore&) = delete;
     ~StateStore();

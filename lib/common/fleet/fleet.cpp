@@ -40,10 +40,6 @@ std::string random_hex() {
     return hex(bytes_of(block, succeeded));
 }
 
-bool same_secret(std::string_view one, std::string_view other) {
-    return one.size() == other.size() && CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
-}
-
 /// Both arguments are concatenated keys.
 bool have_common_key(std::string_view sent, std::string_view own) {
     if (sent.size() % kKeyLength != 0 || sent.size() > kMaxSecrets * kKeyLength) return false;
@@ -55,6 +51,10 @@ bool have_common_key(std::string_view sent, std::string_view own) {
 }
 
 }  // namespace
+
+bool same_secret(std::string_view one, std::string_view other) {
+    return one.size() == other.size() && CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
+}
 
 Fleet::Fleet(FleetFile file, int version) : file_(std::move(file)), version_(version) {
     for (const std::string& secret : file_.secrets) {
@@ -89,6 +89,23 @@ std::vector<std::string> Fleet::fingerprints() const {
     for (const std::string& key : peer_keys_)
         all.push_back(sha256_hex((file_.tls ? "shoal fingerprint with TLS " : "shoal fingerprint ") + key));
     return all;
+}
+
+std::string Fleet::mark() const {
+    std::vector<std::string> traits = peer_keys_;
+    if (!file_.operator_token_sha256.empty()) traits.push_back(file_.operator_token_sha256);
+    // The first key is the one that `shoal init` made. Several fleets may trust the others.
+    if (!file_.root_keys.empty()) traits.push_back(file_.root_keys.front());
+    std::string mark;
+    for (const std::string& trait : traits) mark += sha256_hex("shoal mark " + trait).substr(0, kKeyLength);
+    return mark;
+}
+
+bool Fleet::has_mark(std::string_view mark) const {
+    const std::string own = this->mark();
+    for (std::size_t at = 0; at < own.size(); at += kKeyLength)
+        if (mark.find(own.substr(at, kKeyLength)) != std::string_view::npos) return true;
+    return false;
 }
 
 Bearer Fleet::bearer_of(std::string_view token) const {

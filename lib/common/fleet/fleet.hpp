@@ -28,6 +28,10 @@ class Fleet {
     [[nodiscard]] const std::vector<std::string>& peer_keys() const { return peer_keys_; }
     /// Values that reveal no secret. Two hosts can be peers if they have one in common.
     [[nodiscard]] std::vector<std::string> fingerprints() const;
+    /// Names the fleet in stored state, and reveals no secret. Empty for an empty FleetFile.
+    [[nodiscard]] std::string mark() const;
+    /// Whether this is the mark() of a file of the same fleet, whichever secrets and tokens were replaced.
+    [[nodiscard]] bool has_mark(std::string_view mark) const;
     /// What a host sends as "Authorization: Bearer".
     [[nodiscard]] const std::string& api_token() const { return api_token_; }
 
@@ -47,6 +51,9 @@ class Fleet {
     std::string announce_key_;
     std::string api_token_;
 };
+
+/// Takes the same time wherever the two differ.
+bool same_secret(std::string_view one, std::string_view other);
 
 /// The token in an Authorization header.
 struct Authorization {

@@ -1,11 +1,14 @@
 #include "common/fleet/watched_fleet.hpp"
 
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <string>
+#include <utility>
 
+#include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_io.hpp"
@@ -41,7 +44,7 @@ WatchedFleet::WatchedFleet(const std::filesystem::path& option) {
     if (option.empty() && !file_exists()) return;
     const Lock lock(mutex_);
     seen_ = stamp();
-    fleet_ = std::make_shared<const Fleet>(read_fleet_file(path_), 1);
+    own_ = fleet_ = std::make_shared<const Fleet>(read_fleet_file(path_), 1);
 }
 
 std::shared_ptr<const Fleet> WatchedFleet::current() const {
@@ -71,7 +74,17 @@ void WatchedFleet::refresh(bool force) {
     seen_ = now;
     const int version = fleet_ ? fleet_->version() + 1 : 1;
     try {
-        fleet_ = std::make_shared<const Fleet>(read_fleet_file(path_), version);
+        auto next = std::make_shared<const Fleet>(read_fleet_file(path_), version);
+        if (own_ && !next->has_mark(own_->mark())) {
+            FleetFile nobody;
+            nobody.trackers = own_->file().trackers;
+            nobody.tls = own_->file().tls;
+            nobody.secrets = {new_secret()};
+            fleet_ = std::make_shared<const Fleet>(std::move(nobody), version);
+            return log::error("the fleet file is now that of another fleet, which needs a restart",
+                              {{"file", path_.string()}});
+        }
+        own_ = fleet_ = std::move(next);
         log::info("fleet file reloaded", {{"file", path_.string()},
                                           {"secrets", std::to_string(fleet_->file().secrets.size())},
                                           {"clients", std::to_string(fleet_->file().clients.size())}});
@@ -81,6 +94,28 @@ void WatchedFleet::refresh(bool force) {
                    {{"error", failure.what()}});
         if (!fleet_) fleet_ = std::make_shared<const Fleet>(FleetFile{}, version);
     }
+}
+
+bool WatchedFleet::is_replaced() const {
+    const Lock lock(mutex_);
+    return own_ && own_ != fleet_;
+}
+
+std::string WatchedFleet::claim(std::string_view mark, std::string_view state,
+                                std::string_view alternative) const {
+    const Lock lock(mutex_);
+    if (own_ && (mark.empty() || own_->has_mark(mark))) return own_->mark();
+    // A shell may have the variable for the sake of other commands.
+    const bool by_variable = env_variable({"SHOAL_FLEET"}) == "none";
+    if (mark.empty() || (path_.empty() && !by_variable)) return {};
+    throw Error(
+        ExitCode::kUsage, state,
+        own_            ? fmt::format("it belongs to another fleet than {}", path_.string())
+        : path_.empty() ? "it belongs to a fleet, and SHOAL_FLEET is 'none'"
+                        : fmt::format("it belongs to a fleet, and {} is missing", path_.string()),
+        fmt::format("restore that fleet's file, or {}; one start with '--fleet none'{} takes it out of "
+                    "the fleet, and serves it to outsiders",
+                    alternative, by_variable ? " and without the variable" : ""));
 }
 
 }  // namespace shoal::fleet

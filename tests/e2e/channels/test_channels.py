@@ -294,7 +294,7 @@ class AtTheTracker(ChannelCase):
     def test_tells_new_heads_to_who_listens(self):
         self.channel()
         with socket.create_connection(("127.0.0.1", self.port), PATIENCE) as listener:
-            listener.sendall(b"GET /api/v1/channels/camera/latest?events HTTP/1.1\r\nHost: x\r\n\r\n")
+            listener.sendall(b"GET /api/v1/channels/camera/latest?events HTTP/1.1\r\nHost: localhost\r\n\r\n")
             lines = listener.makefile("rb")
             events = (json.loads(line[6:]) for line in iter(lines.readline, b"") if line.startswith(b"data: "))
             self.assertEqual(next(events), {"sequence": 0, "head": None, "root_version": 1, "now": unittest.mock.ANY})

@@ -101,6 +101,7 @@ class Answers(DaemonTest):
         self.announces()
         self.tracker_pages()
         self.tracker_api()
+        self.strangers()
         self.channels()
         self.recovery()
         self.manifest_from_peers()
@@ -120,6 +121,13 @@ class Answers(DaemonTest):
     @staticmethod
     def announce_query(number, **more):
         return urllib.parse.urlencode({"info_hash": bytes.fromhex(HASH), "peer_id": peer_id(number), "port": 6000 + number, "left": 0, **more})
+
+    def strangers(self):
+        port, forwarded = self.tracker_of().port, {"X-Forwarded-For": "10.0.0.50"}
+        for path in ("/", "/metrics", *(f"/api/v1/{name}" for name in ("torrents", "torrents/{info_hash}", "status", "events", "hosts"))):
+            self.check(port, "GET", path, 401, headers=forwarded, info_hash=HASH)
+        self.check(port, "POST", "/api/v1/hosts", 401, "{}", forwarded)
+        self.check(port, "GET", "/livez", 200, headers=forwarded)
 
     def hosts(self):
         port, path = self.tracker_of().port, "/api/v1/hosts"
@@ -180,8 +188,6 @@ class Answers(DaemonTest):
         self.check(port, "POST", torrents, 400, b"junk", ADMIN)
         self.check(port, "POST", torrents, 401, MANIFEST)
         self.check(port, "POST", torrents, 413, headers={**ADMIN, "Content-Length": str(1 << 30)})
-        self.check(self.tracker_of().port, "POST", torrents, 403, MANIFEST, ADMIN)
-        self.check(self.tracker_of().port, "DELETE", one, 403, headers=ADMIN, info_hash=HASH)
         for number, left in ((1, 0), (2, 400), (3, 900)):
             self.check(port, "GET", "/announce?" + self.announce_query(number, left=left), 200)
         self.check(port, "GET", "/announce?" + self.announce_query(9, info_hash=b"b" * 20), 200)
@@ -224,6 +230,9 @@ class Answers(DaemonTest):
                   "--tracker", tracker.url + "/announce")
         self.signed(*create, "-o", "1.channel")
         self.signed(*create, "-o", "2.channel", "--after", "1.channel")
+        foreign = [word.replace("root.key", "camera.key") for word in create]
+        self.signed(*foreign, "-o", "foreign.channel")
+        self.signed(*foreign, "-o", "foreign.channel", "--after", "foreign.channel")
         self.write("token", TOKEN, 0o600)
         self.signed("channel", "register", "1.channel", "--admin-token-file", "token")
         publications = []
@@ -242,13 +251,11 @@ class Answers(DaemonTest):
         name = {"channel": "camera/latest"}
         self.check(port, "PUT", all_of, 405)
         self.check(port, "POST", all_of, 401, first)
-        self.check(self.tracker_of().port, "POST", all_of, 403, first, ADMIN)
-        self.check(self.tracker_of().port, "DELETE", one, 403, headers=ADMIN, **name)
-        self.check(self.tracker_of().port, "POST", one + "?forget", 403, b"node1", ADMIN, **name)
         self.check(port, "POST", all_of, 400, b"junk", ADMIN)
         self.check(port, "PUT", one, 404, new, **name)
         self.check(port, "POST", all_of, 201, first, ADMIN)
         self.check(port, "POST", all_of, 200, first, ADMIN)
+        self.check(port, "POST", all_of, 403, (self.folder / "foreign.channel").read_bytes(), ADMIN)
         self.check(port, "POST", all_of, 201, second, ADMIN)
         self.check(port, "POST", all_of, 409, first, ADMIN)
         self.check(port, "GET", all_of, 200)

@@ -44,10 +44,10 @@ class FleetFile(ProgramTest):
         return self.enterContext(MockServer(Handler)).url, seen
 
     def test_init_writes_private_files_and_overwrites_nothing(self):
-        self.assertIn("shoal fleet join", self.init("--tracker", "http://127.0.0.1:1", umask=0o077))
+        self.assertIn("shoal fleet join", self.init("--tracker", "http://127.0.0.1:1", umask=0o002))
         modes = {name: stat.S_IMODE((self.folder / "f" / name).stat().st_mode)
                  for name in ("fleet.toml", "operator", "operator/admin.token", "operator/root.key")}
-        self.assertEqual(modes, {"fleet.toml": 0o640, "operator": 0o700, "operator/admin.token": 0o600, "operator/root.key": 0o600})
+        self.assertEqual(modes, {"fleet.toml": 0o600, "operator": 0o700, "operator/admin.token": 0o600, "operator/root.key": 0o600})
         before = read_files(self.folder)
         self.assertIn(TRACKER.encode(), before["f/fleet.toml"])
         self.assertNotIn(before["f/operator/admin.token"].strip(), before["f/fleet.toml"])
@@ -64,7 +64,12 @@ class FleetFile(ProgramTest):
     def test_changes_keep_the_group_and_mode(self):
         self.assertIn("No such file", self.init("--add-secret", code=FILE_SYSTEM))
         self.init("--tracker", TRACKER)
+        self.file.chmod(0o640)
+        self.init("--tls")
+        self.assertEqual(stat.S_IMODE(self.file.stat().st_mode), 0o600, "nobody has chosen the user's primary group")
+        self.init("--no-tls")
         os.chown(self.file, 0, 4711)
+        self.file.chmod(0o640)
         self.assertEqual([json.loads(self.init("--add-secret", "--json", umask=0o077))["secrets"] for _ in range(3)], [2, 3, 4])
         self.assertIn("the maximum of 4 secrets", self.init("--add-secret", code=USAGE))
         self.assertEqual(json.loads(self.init("--admit", "nas=fd00::5", "--json"))["clients"], [{"name": "nas", "address": "fd00::5/128"}])

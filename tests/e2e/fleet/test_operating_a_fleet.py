@@ -39,7 +39,7 @@ class FirstRelease(FleetCase):
         self.service(self.origin, Tracker)
         daemons = [self.service(host, Daemon, f"state{host.number}", None) for host in (self.origin, self.member)]
         content = random_file(self.folder / "model" / "weights", 300_000)
-        events = self.enterContext(WebClient(6969, self.origin.address, self.outsider).open("/api/v1/events"))
+        events = self.enterContext(WebClient(6969, self.origin.address, self.origin).open("/api/v1/events"))
 
         self.command(self.origin, "init", "--tracker", self.tracker_url)
         self.assertEqual(self.request(self.outsider, "/")[0], 401)
@@ -53,6 +53,17 @@ class FirstRelease(FleetCase):
         for daemon in daemons:
             self.assertIn("closed to outsiders", daemon.output())
 
+    def test_only_the_group_of_the_services_can_read_a_new_fleet_file(self):
+        self.with_own_etc(self.origin)
+        self.write("etc0/group", "shoal-fleet:x:4711:\nusers:x:100:\n")
+        for group, mode in ((4711, 0o640), (100, 0o600)):
+            directory = self.folder / str(group)
+            directory.mkdir()
+            os.chown(directory, 0, group)
+            directory.chmod(0o2755)
+            self.command(self.origin, "init", "--tracker", self.tracker_url, "-o", directory)
+            self.assertEqual((directory / "fleet.toml").stat().st_mode & 0o777, mode)
+
     def test_an_invalid_file_that_appears_closes_the_services(self):
         tracker = self.service(self.origin, Tracker)
         daemon = self.service(self.origin, Daemon, "state", None)
@@ -64,6 +75,18 @@ class FirstRelease(FleetCase):
         self.assertEqual(daemon.wait(), USAGE)
         (self.folder / "etc0/shoal/fleet.toml").chmod(0o640)
         self.assertEqual(self.request(self.outsider, "/", headers=bearer(self.token("read")))[0], 200)
+
+
+class LeakedTokens(FleetCase):
+    def test_one_command_replaces_them_at_a_running_tracker(self):
+        self.start_tracker(self.fleet)
+        old = [self.token("admin"), self.token("read")]
+        self.assertIn("where 'shoal init' ran", self.shoal(self.member, "init", "--replace-tokens", fleet=self.distribute("host"), code=USAGE))
+        self.shoal(self.origin, "init", "--replace-tokens", fleet=self.fleet)
+        tokens = [*old, self.token("admin"), self.token("read"), derived(self.folder / "host/fleet.toml", "api")]
+        self.assertEqual([self.request(self.outsider, "/", headers=bearer(token))[0] for token in tokens], [401, 401, 200, 200, 200])
+        self.assertEqual({path.stat().st_mode & 0o777 for path in self.operator.glob("*.token")}, {0o600})
+        self.assert_no_secret_leaked(self.fleet)
 
 
 class Roles(FleetCase):

@@ -45,7 +45,7 @@ class Status(ProgramTest):
 
     def test_nobody_registers_without_a_token_of_the_tracker(self):
         tracker = self.enterContext(Tracker())
-        self.assertEqual(self.call("POST", "/api/v1/torrents", MANIFEST, tracker=tracker)[0], 403)
+        self.assertEqual(self.call("POST", "/api/v1/torrents", MANIFEST, tracker=tracker)[0], 401)
 
     def test_registered_torrents_are_allowed_also_after_a_restart(self):
         allowed = self.write("list", "")
@@ -315,7 +315,7 @@ class Status(ProgramTest):
 
     def test_events_are_live(self):
         with socket.create_connection(("127.0.0.1", self.tracker.port), PATIENCE) as connection:
-            connection.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: x\r\n\r\n")
+            connection.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n")
             stream = connection.makefile("rb")
 
             def next_event():

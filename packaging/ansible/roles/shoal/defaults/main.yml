@@ -33,6 +33,7 @@ shoal_tracker_options: {}
 shoal_daemon_options: {}
 
 # Secrets; empty: none. They go to /etc/credstore, from where systemd hands them to the services.
+# Without a fleet or this token, the tracker makes its own in /var/lib/shoal-tracker/swarms.db.token.
 shoal_admin_token: ""
 # Who may announce, as {name: key}. Each host announces with the key of shoal_key_name.
 shoal_keys: {}
