@@ -1,5 +1,6 @@
 #include "client/join/local_tracker.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <thread>
@@ -8,6 +9,7 @@
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/join/installed_copy.hpp"
 #include "client/join/user_service.hpp"
+#include "common/posix/file_io.hpp"
 #include "common/posix/user_directories.hpp"
 
 namespace shoal::client::join {
@@ -27,6 +29,17 @@ bool tracker_answers(const std::string& tracker, const FleetAccess& fleet) try {
     return true;
 } catch (const Error&) {
     return false;
+}
+
+/// Each fleet needs a database of its own. The file NAME.fleet beside one has the mark of its fleet.
+std::filesystem::path tracker_database(const std::filesystem::path& state, const fleet::Fleet& fleet) {
+    constexpr std::size_t kMaxMarkBytes = 4096;
+    for (int number = 1;; ++number) {
+        std::filesystem::path database =
+            state / (number == 1 ? "tracker.db" : fmt::format("tracker-{}.db", number));
+        const std::string mark = database.string() + ".fleet";
+        if (!std::filesystem::exists(mark) || fleet.has_mark(read_file(mark, kMaxMarkBytes))) return database;
+    }
 }
 
 }  // namespace
@@ -57,6 +70,7 @@ std::optional<std::string> ensure_tracker(const FleetAccess& fleet,
         // One that runs detached becomes a unit if that is possible now.
         if (was_running) get_hosts({tracker}, fleet);
         if (was_running && !service.is_detached()) break;
+        std::filesystem::path database;
         if (::geteuid() == 0 && fleet.path() == fleet::default_fleet_path() &&
             has_system_unit("shoal-tracker")) {
             start_system_unit("shoal-tracker");
@@ -65,9 +79,9 @@ std::optional<std::string> ensure_tracker(const FleetAccess& fleet,
             if (!exists(program))
                 throw Error(ExitCode::kFailed, program.string(), "is missing",
                             "install it, or start the tracker yourself");
-            const std::string warning =
-                service.start({program, "--fleet", fleet.path(), "--db", state / "tracker.db", "--listen",
-                               endpoint->to_string()});
+            database = tracker_database(state, *fleet.current());
+            const std::string warning = service.start(
+                {program, "--fleet", fleet.path(), "--db", database, "--listen", endpoint->to_string()});
             if (!warning.empty()) warn(warning);
         }
         const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(15);
@@ -76,6 +90,8 @@ std::optional<std::string> ensure_tracker(const FleetAccess& fleet,
                 throw Error(ExitCode::kFailed, tracker, "does not start", service.log_advice());
             std::this_thread::sleep_for(std::chrono::milliseconds(50));
         }
+        if (!database.empty())
+            write_file_atomically(database.string() + ".fleet", fleet.current()->mark(), Overwrite::kYes);
         return was_running ? std::nullopt : std::optional(tracker);
     }
     get_hosts(trackers, fleet);

@@ -122,9 +122,8 @@ bool ChannelRoutes::has_key_to_release(const http::Request& request, const InfoH
 }
 
 bool ChannelRoutes::may_use(const http::Request& request, std::string_view name, Role needed) const {
-    if (calls_.is_trusted(request, needed)) return true;
-    const auto view = channels_.table.find(name);
-    return view && has_access_key(request, *view);
+    const auto view = has_access_keys(request) ? channels_.table.find(name) : std::nullopt;
+    return (view && has_access_key(request, *view)) || calls_.is_trusted(request, needed);
 }
 
 void ChannelRoutes::handle(const http::Request& request, http::Response& response) {

@@ -8,6 +8,8 @@ import unittest
 
 from client_support import random_file
 from fleet_support import FleetCase
+from mirror_site import MirrorSite
+from shoal_testing import namespaces
 from shoal_testing.case import ProgramTest
 from shoal_testing.processes import run, wait_until
 from shoal_testing.programs import Daemon, Tracker
@@ -78,11 +80,12 @@ class Trackers(StateCase):
         self.check_store(db="backup.db")
 
     def test_redis(self):
-        redis = self.enterContext(Redis(host=self.origin))
+        self.enterContext(namespaces.inside(self.origin.namespace))
+        redis = self.enterContext(Redis())
         shared = ("--shared", redis.url())
         with Tracker(*shared, listen=["127.0.0.1:0"], host=self.origin) as without_fleet, self.service(Tracker, *shared) as tracker:
             self.register(tracker)
-            wait_until(lambda: redis.command("EXISTS", "shoal:swarm:" + "ab" * 20) == 1, "the torrent is in Redis")
+            wait_until(lambda: redis.command("EXISTS", "shoal:swarm:" + "ab" * 20) == b":1\r\n", "the torrent is in Redis")
             without_fleet.wait_for("it belongs to a fleet")
             self.assertNotIn("confidential", without_fleet.fetch(TORRENTS).text)
         self.check_store(*shared, db=":memory:")
@@ -133,6 +136,21 @@ class Daemons(StateCase):
         self.assertEqual(self.names(), ["weights"])
 
 
+class Mirrors(MirrorSite):
+    def test_a_cache_outside_the_state_is_emptied_for_another_fleet(self):
+        cache = self.folder / "cache"
+        host = self.host("a", "--mirror-dir", cache)
+        self.assert_body(host.open())
+        wait_until(lambda: list(cache.glob("*/record.json")), "the blob is stored")
+        host.daemon.restart()
+        self.assertEqual(len(list(cache.glob("*/sha256-*"))), 1)
+        host.daemon.stop()
+        self.fleet = self.folder / "other/fleet.toml"
+        self.run_program("shoal", "init", "--tracker", self.tracker_url, "-o", self.fleet.parent)
+        self.host("b", "--mirror-dir", cache)
+        self.assertEqual(list(cache.glob("*/sha256-*")), [])
+
+
 class JoinedHosts(ProgramTest):
     def shoal(self, host, *words, code=0):
         done = run(as_user("shoal", *words), host)
@@ -142,12 +160,11 @@ class JoinedHosts(ProgramTest):
     def test_a_host_takes_no_content_into_its_next_fleet(self):
         cluster = self.enterContext(Cluster(self.folder, 1, without_shoal=["control", "node1"]))
         origin, (host,) = cluster.control, cluster.hosts
-        origin.hand_to_user("shoal")
+        origin.hand_to_user("shoal", "shoal-tracker")
         host.hand_to_user()
         for number in range(3):
             self.shoal(origin, "init", "-o", f"fleet{number}", "--tracker", f"http://{origin.address}:{7000 + number}/announce")
             fleet = ("--fleet", f"{HOME}/fleet{number}/fleet.toml")
-            self.enterContext(Tracker(*fleet, listen=[f"0.0.0.0:{7000 + number}"], host=origin))
             self.shoal(origin, "fleet", "join", "--hosts", "node1", "--follow", "llm/prod", *fleet, *(["--force"] if number == 1 else []))
             self.assertEqual(json.loads(self.shoal(host, "list", "--json")), [])
             content = random_file(origin.disk / "model/weights", 100_000 + number)

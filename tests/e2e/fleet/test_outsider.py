@@ -81,7 +81,8 @@ class AtTheTracker(Outsider):
 
     def test_control_an_open_tracker_answers(self):
         self.start_channel("none")
-        answers = [self.request(self.outsider, path) for path in self.pages(self.hash, CHANNEL)]
+        token = bearer(self.token("admin"))
+        answers = [self.request(self.outsider, path, headers=token) for path in self.pages(self.hash, CHANNEL)]
         self.assertEqual({status for status, _ in answers}, {200})
         for known in ("llm/prod", "weights", self.hash):
             self.assertIn(known.encode(), b"".join(body for _, body in answers))
@@ -89,7 +90,7 @@ class AtTheTracker(Outsider):
         self.assertIn(socket.inet_aton(self.origin.address), swarm["announce"])
         self.assertIn(b"8:complete", swarm["scrape"])
         self.assertEqual((swarm["udp announce"][0], swarm["udp scrape"][0]), (1, 2))
-        self.assertEqual(self.report(CHANNEL)[0], 200)
+        self.assertEqual(self.report(CHANNEL, token)[0], 200)
         self.assertIn(b"weights", self.daemon_metrics()[1])
 
     def test_a_closed_tracker_gives_one_answer_whatever_exists(self):

@@ -52,7 +52,7 @@ class WhileItRuns(DatabaseTest):
                 self.assertIn("another tracker is using this database", self.start())
                 tracker.announce(2)
                 self.assertEqual(tracker.stop(), 0)
-                self.assertEqual(os.listdir(self.folder), ["t.db"])
+                self.assertEqual(sorted(os.listdir(self.folder)), ["t.db", "t.db.token"])
                 self.assertEqual(self.leechers(), 2)
                 os.unlink(self.db)
 
