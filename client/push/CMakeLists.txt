@@ -5,7 +5,6 @@ add_library(shoal_push STATIC
   agent/reuse_estimate.cpp
   launch/host_connection.cpp
   launch/hosts.cpp
-  launch/inventory.cpp
   launch/launch_queue.cpp
   launch/launcher.cpp
   launch/launcher_process.cpp

@@ -17,14 +17,15 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
         std::error_code ignored;
         const bool path = text.find('/') != std::string::npos && text.find(':') == std::string::npos;
         const std::string list = path && std::filesystem::is_regular_file(text, ignored) ? "@" + text : text;
-        const std::vector<ListedHost> hosts = read_hosts({list}, SecondColumn::kSite);
+        const std::vector<ListedHost> hosts = read_hosts({list});
         if (hosts.empty() && list.starts_with('@'))
             throw Error(ExitCode::kUsage, list.substr(1), "contains no daemon address",
                         "write one address per line");
         if (hosts.empty()) throw Error(ExitCode::kUsage, "--rpc", "is empty", "pass a daemon's address");
         for (const ListedHost& host : hosts) {
-            RpcAddress address = parse_rpc_address(host.name);
-            address.site = host.site;
+            RpcAddress address = parse_rpc_address(
+                host.variables.contains("ansible_host") ? host.variable("ansible_host") : host.name);
+            address.site = host.variable("zone");
             if (seen.emplace(address.url, address.unix_socket).second) daemons.push_back(std::move(address));
         }
     }

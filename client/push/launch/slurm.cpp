@@ -17,11 +17,11 @@ SlurmJob SlurmJob::current() {
         const char* const list =
             std::getenv(fmt::format("SLURM_JOB_NODELIST_HET_GROUP_{}", component).c_str());
         if (list == nullptr) break;
-        for (const ListedHost& node : read_hosts({list}, SecondColumn::kSite))
+        for (const ListedHost& node : read_hosts({list}))
             if (job.components.emplace(node.name, component).second) job.nodes.push_back(node.name);
     }
     if (const char* const list = std::getenv("SLURM_JOB_NODELIST"); list != nullptr && job.nodes.empty())
-        for (const ListedHost& node : read_hosts({list}, SecondColumn::kSite)) job.nodes.push_back(node.name);
+        for (const ListedHost& node : read_hosts({list})) job.nodes.push_back(node.name);
     return job;
 }
 

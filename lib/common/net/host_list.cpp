@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
+#include <filesystem>
 #include <map>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "common/base/error.hpp"
 #include "common/posix/text_file.hpp"
@@ -85,53 +88,177 @@ std::vector<std::string> split_patterns(std::string_view list) {
     return patterns;
 }
 
-struct HostLine {
-    std::string list;
-    std::string site;
-};
-
-/// The site begins after the first blank that is not next to a comma.
-HostLine split_host_line(std::string_view line) {
-    for (auto at = line.find_first_of(" \t"); at != line.npos; at = line.find_first_of(" \t", at + 1)) {
-        const std::string_view list = trimmed(line.substr(0, at));
-        const std::string_view site = trimmed(line.substr(at));
-        if (!list.ends_with(',') && !site.starts_with(',')) return {std::string(list), std::string(site)};
+std::vector<std::string> expand_list(std::string_view list) {
+    std::vector<std::string> all;
+    for (const std::string& pattern : split_patterns(list)) {
+        const std::vector<std::string> names = expand_pattern(trimmed(pattern));
+        all.insert(all.end(), names.begin(), names.end());
+        if (names.size() > 1) require_few_hosts(all.size());
     }
-    return {std::string(line), {}};
+    return all;
 }
 
-bool share_a_site(const std::vector<HostLine>& lines) {
-    std::map<std::string_view, std::string_view> first_lists;
-    return std::ranges::any_of(lines, [&](const HostLine& line) {
-        return !line.site.empty() && first_lists.emplace(line.site, line.list).first->second != line.list;
-    });
+/// Splits at blanks outside quotes, removes the quotes, and stops at a comment.
+std::vector<std::string> words_of_line(std::string_view line) {
+    if (line.starts_with(';')) return {};
+    std::vector<std::string> words{""};
+    char quote = 0;
+    for (const char c : line) {
+        if (quote == 0 && c == '#') break;
+        if (c == quote)
+            quote = 0;
+        else if (quote == 0 && (c == '"' || c == '\''))
+            quote = c;
+        else if (quote == 0 && (c == ' ' || c == '\t'))
+            words.emplace_back();
+        else
+            words.back() += c;
+    }
+    std::erase(words, "");
+    return words;
 }
 
-std::vector<HostLine> host_lines(std::string_view text, SecondColumn second) {
-    std::vector<HostLine> lines;
-    for_each_entry(text, [&](const TextLine& line) {
-        lines.push_back(split_host_line(line.text.substr(0, line.text.find('#'))));
-    });
-    if (second == SecondColumn::kSiteIfShared && !share_a_site(lines))
-        for (HostLine& line : lines)
-            if (!line.site.empty()) line = {line.list + "," + line.site, {}};
-    constexpr std::string_view kZone = "zone=";
-    for (HostLine& line : lines)
-        if (line.site.starts_with(kZone)) line.site.erase(0, kZone.size());
-    return lines;
+/// "[1-4]" and "[fd00::1]" are hosts.
+bool is_section(std::string_view word) {
+    return word.starts_with('[') && word.find(']') == word.size() - 1 && std::ranges::count(word, ':') < 2 &&
+           word.find_first_not_of("[]0123456789,-:") != std::string_view::npos;
 }
 
-/// Appends the hosts for which `is_new` returns true.
-template <typename IsNew>
-void append_hosts(const std::vector<HostLine>& lines, std::vector<ListedHost>& hosts, const IsNew& is_new) {
-    for (const HostLine& line : lines) {
-        for (const std::string& pattern : split_patterns(line.list)) {
-            const std::vector<std::string> names = expand_pattern(trimmed(pattern));
-            for (const std::string& name : names)
-                if (is_new(name, line.site)) hosts.push_back({name, line.site});
-            if (names.size() > 1) require_few_hosts(hosts.size());
+/// A URL may contain '=' too.
+bool is_variable(std::string_view word) {
+    return word.find('=') < word.find_first_of(":/");
+}
+
+/// Rewrites Ansible's "[01:50]" as "[01-50]".
+std::string with_slurm_ranges(std::string pattern) {
+    for (auto open = pattern.find('['); open != std::string::npos; open = pattern.find('[', open + 1)) {
+        const std::string range = pattern.substr(open + 1, pattern.find(']', open) - open - 1);
+        if (std::ranges::count(range, ':') == 1) pattern[pattern.find(':', open)] = '-';
+    }
+    return pattern;
+}
+
+/// Ansible's INI format with several hosts on a line, which includes the plain files of other tools.
+class HostFile {
+  public:
+    void add(const TextLine& line) {
+        const std::vector<std::string> words = words_of_line(line.text);
+        if (words.empty()) return;
+        if (is_section(words[0])) {
+            std::string_view title = std::string_view(words[0]).substr(1, words[0].size() - 2);
+            group_ = take_until(title, ':');
+            kind_ = title;
+            if (!kind_.empty() && kind_ != "vars" && kind_ != "children")
+                throw bad_line(line, "a section is [GROUP], [GROUP:vars] or [GROUP:children]");
+            groups_.try_emplace(group_);
+        } else if (kind_ == "vars") {
+            assign(groups_[group_], fmt::format("{}", fmt::join(words, " ")), line);
+        } else if (kind_ == "children") {
+            groups_[words[0]].parents.insert(group_);
+        } else {
+            add_hosts(words, line);
         }
     }
+
+    std::vector<ListedHost> hosts_of(const std::string& group) {
+        if (!groups_.contains(group))
+            throw Error(ExitCode::kUsage, "the host file", fmt::format("has no group '{}'", group));
+        set_depths();
+        std::vector<ListedHost> hosts;
+        for (const std::string& name : order_) {
+            Ancestors ancestors{{0, "all"}};
+            collect(hosts_.at(name), ancestors);
+            if (!ancestors.contains({groups_.at(group).depth, group})) continue;
+            hosts.push_back({name, hosts_.at(name).variables});
+            for (const auto& ancestor : ancestors) {
+                const auto& inherited = groups_.at(ancestor.second).variables;
+                hosts.back().variables.insert(inherited.begin(), inherited.end());
+            }
+            hosts.back().is_bare_line =
+                hosts.back().variables.empty() && hosts_.at(name).parents.contains("ungrouped");
+        }
+        return hosts;
+    }
+
+  private:
+    struct Entry {
+        std::map<std::string, std::string> variables;
+        std::set<std::string> parents;
+        std::size_t depth = 1;
+    };
+    /// In Ansible's order of precedence: the deeper group, and then the later name.
+    using Ancestors = std::set<std::pair<std::size_t, std::string>, std::greater<>>;
+
+    /// It does not quote the line, which may hold a password.
+    static Error bad_line(const TextLine& line, std::string_view why) {
+        return {ExitCode::kUsage, fmt::format("line {} of the host file", line.number), why};
+    }
+
+    static void assign(Entry& entry, std::string_view text, const TextLine& line) {
+        if (text.find('=') == std::string_view::npos) throw bad_line(line, "KEY=VALUE was expected");
+        const std::string key(trimmed(take_until(text, '=')));
+        entry.variables[key] = trimmed(text);
+    }
+
+    void add_hosts(const std::vector<std::string>& words, const TextLine& line) {
+        const auto variables = std::ranges::find_if(words, is_variable);
+        if (variables == words.begin()) throw bad_line(line, "a host was expected before KEY=VALUE");
+        for (auto word = words.begin(); word != variables; ++word) {
+            const std::vector<std::string> names = expand_list(with_slurm_ranges(*word));
+            for (const std::string& name : names) {
+                if (!hosts_.contains(name)) order_.push_back(name);
+                Entry& host = hosts_[name];
+                host.parents.insert(group_);
+                for (auto variable = variables; variable != words.end(); ++variable)
+                    assign(host, *variable, line);
+            }
+            if (names.size() > 1) require_few_hosts(order_.size());
+        }
+    }
+
+    void set_depths() {
+        groups_.at("all").depth = 0;
+        for (bool changed = true; std::exchange(changed, false);) {
+            for (auto& [name, group] : groups_) {
+                for (const std::string& parent : group.parents) {
+                    if (group.depth > groups_.at(parent).depth) continue;
+                    group.depth = groups_.at(parent).depth + 1;
+                    changed = true;
+                }
+                if (group.depth > groups_.size())
+                    throw Error(ExitCode::kUsage, "the host file", "has a group that contains itself");
+            }
+        }
+    }
+
+    void collect(const Entry& entry, Ancestors& ancestors) const {
+        for (const std::string& parent : entry.parents)
+            if (ancestors.emplace(groups_.at(parent).depth, parent).second)
+                collect(groups_.at(parent), ancestors);
+    }
+
+    std::map<std::string, Entry> groups_{{"all", Entry()}, {"ungrouped", Entry()}};
+    std::map<std::string, Entry> hosts_;
+    std::vector<std::string> order_;
+    std::string group_ = "ungrouped";  ///< of the current section
+    std::string kind_;
+};
+
+/// FILE or FILE:GROUP. A shell does not expand the '~' in "@~/hosts".
+std::vector<ListedHost> hosts_in_file(std::string path) {
+    constexpr std::size_t kMaxBytes = 16u << 20;
+    if (const char* const home = std::getenv("HOME"); home != nullptr && path.starts_with("~/"))
+        path.replace(0, 1, home);
+    std::string group = "all";
+    std::error_code unknown;
+    if (const auto colon = path.rfind(':');
+        colon != std::string::npos && !std::filesystem::exists(path, unknown) && colon + 1 < path.size()) {
+        group = path.substr(colon + 1);
+        path.resize(colon);
+    }
+    HostFile file;
+    for_each_entry(read_text_file(path, kMaxBytes), [&](const TextLine& line) { file.add(line); });
+    return file.hosts_of(group);
 }
 
 /// A name without the digits at its end.
@@ -141,23 +268,23 @@ std::string_view stem_of(std::string_view name) {
 
 }  // namespace
 
-std::vector<ListedHost> read_hosts(const std::vector<std::string>& lists, SecondColumn second) {
-    std::vector<ListedHost> hosts;
-    std::set<std::string> seen;
-    for (const std::string& list : lists) {
-        const auto lines = list.starts_with('@') && list != "@"
-                               ? host_lines(read_text_file(list.substr(1), kMaxHostFileBytes), second)
-                               : std::vector{HostLine{list, {}}};
-        append_hosts(lines, hosts, [&](const auto& name, const auto&) { return seen.insert(name).second; });
-    }
-    return hosts;
+std::string ListedHost::variable(const std::string& key) const {
+    const auto found = variables.find(key);
+    return found == variables.end() ? std::string() : found->second;
 }
 
-std::vector<ListedHost> parse_hosts(std::string_view text, SecondColumn second) {
+std::vector<ListedHost> read_hosts(const std::vector<std::string>& lists) {
     std::vector<ListedHost> hosts;
-    std::set<std::pair<std::string, std::string>> seen;
-    append_hosts(host_lines(text, second), hosts,
-                 [&](const auto& name, const auto& site) { return seen.emplace(name, site).second; });
+    std::set<std::string> seen;
+    const auto add = [&](ListedHost host) {
+        if (seen.insert(host.name).second) hosts.push_back(std::move(host));
+    };
+    for (const std::string& list : lists) {
+        if (list.starts_with('@') && list != "@")
+            for (ListedHost& host : hosts_in_file(list.substr(1))) add(std::move(host));
+        else
+            for (std::string& name : expand_list(list)) add({std::move(name)});
+    }
     return hosts;
 }
 

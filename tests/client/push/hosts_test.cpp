@@ -49,11 +49,6 @@ TEST(PushHosts, ComeFromTheFilesOfMpiPbsAndPssh) {
                 ElementsAre("me|a|8", "|b|2222", "|c|22", "|d|8?"));
 }
 
-TEST(PushHosts, WarnOfASecondColumnOnlyIfItPutsAllIntoOneZone) {
-    EXPECT_THAT(logins_of_file("a x\nb x\n"), ElementsAre(HasSubstr("the zone 'x'"), "|a|", "|b|"));
-    EXPECT_THAT(logins_of_file("a x\nb x\nc y\n"), ElementsAre("|a|", "|b|", "|c|"));
-}
-
 TEST(PushHosts, ComeFromAnInventoryWithItsPrecedence) {
     const std::string text = R"(; all machines
 alone ansible_become=yes
@@ -78,7 +73,7 @@ ansible_port=25
 }
 
 TEST(PushHosts, RefuseAMalformedInventory) {
-    for (const char* text : {"a b slots=1", "[g:other]", "[g:vars]\nword", "[a:children]\nb\n[b:children]\na",
+    for (const char* text : {"a slots=1 b", "[g:other]", "[g:vars]\nword", "[a:children]\nb\n[b:children]\na",
                              "a ansible_host=-oX", "a ansible_user='{{ x }}'", "a ansible_port=x",
                              "[g]\na[1:9:2]", "[g]\na[a:c]", "[g]\na[1:"})
         EXPECT_THROW(logins_of_file(text), Error) << text;

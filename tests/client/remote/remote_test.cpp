@@ -81,13 +81,15 @@ TEST(Daemons, AreNamedOneByOneWithCommasAndInAFile) {
 TEST(Daemons, HaveTheirSitesBehindThemInAFile) {
     const test::TemporaryFolder folder;
     const std::string file = (folder.path() / "hosts").string();
-    std::ofstream(file) << "node1 hall-1\nnode2:9092\t hall 2  # far away\nnode3\n";
+    std::ofstream(file) << "node1 zone=hall-1\nnode2:9092\t zone='hall 2'  # far away\nnode3 node4\n";
     const auto daemons = parse_daemons({"@" + file});
-    ASSERT_EQ(daemons.size(), 3u);
+    ASSERT_EQ(daemons.size(), 4u);
     EXPECT_EQ(daemons[0].site, "hall-1");
     EXPECT_EQ(daemons[1].name, "node2:9092");
     EXPECT_EQ(daemons[1].site, "hall 2");
     EXPECT_EQ(daemons[2].site, "");
+    std::ofstream(file) << "other\n[gpu]\nalias ansible_host=node1\nnode2 slots=8\n";
+    EXPECT_THAT(names_of(parse_daemons({"@" + file + ":gpu"})), ElementsAre("node1", "node2"));
 }
 
 TEST(Daemons, AreNeverMoreAtATimeThanAskedFor) {

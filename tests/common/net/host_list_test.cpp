@@ -12,19 +12,19 @@ namespace {
 
 using testing::ElementsAre;
 
-/// Each host as "NAME" or "NAME in SITE".
-std::vector<std::string> host_names(const std::vector<std::string>& lists,
-                                    SecondColumn second = SecondColumn::kSite) {
+/// Each host as "NAME" or "NAME in ZONE".
+std::vector<std::string> host_names(const std::vector<std::string>& lists) {
     std::vector<std::string> names;
-    for (const ListedHost& host : read_hosts(lists, second))
-        names.push_back(host.site.empty() ? host.name : host.name + " in " + host.site);
+    for (const ListedHost& host : read_hosts(lists))
+        names.push_back(host.variables.contains("zone") ? host.name + " in " + host.variable("zone")
+                                                        : host.name);
     return names;
 }
 
-std::vector<std::string> hosts_of_file(const std::string& text, SecondColumn second) {
+std::vector<std::string> hosts_of_file(const std::string& text) {
     const test::TemporaryFolder folder;
     std::ofstream(folder / "hosts") << text;
-    return host_names({"@" + (folder / "hosts").string()}, second);
+    return host_names({"@" + (folder / "hosts").string()});
 }
 
 TEST(HostList, ExpandsRangesWithTheWidthOfTheirFirstNumber) {
@@ -47,19 +47,19 @@ TEST(HostList, KeepsAddressesAsWritten) {
                 ElementsAre("unix:a", "unix:b", "[::1]:1", "[::1]:2"));
 }
 
-TEST(HostList, ReadsSharedSitesForAllCommands) {
-    for (const auto second : {SecondColumn::kSite, SecondColumn::kSiteIfShared}) {
-        EXPECT_THAT(
-            hosts_of_file("# all\na hall 1\nb, c , d\thall 1#near\r\n\ne west\nf # none\n", second),
-            ElementsAre("a in hall 1", "b in hall 1", "c in hall 1", "d in hall 1", "e in west", "f"));
-    }
+TEST(HostList, GivesAZoneToAllHostsOfItsLine) {
+    EXPECT_THAT(
+        hosts_of_file("# all\na zone='hall 1'\nb, c , d\tzone=x#near\r\n\ne f slots=8 zone=y\ng # none\n"),
+        ElementsAre("a in hall 1", "b in x", "c in x", "d in x", "e in y", "f in y", "g"));
 }
 
-TEST(HostList, LetsTheCallerDecideAboutOtherWordsOfALine) {
-    const std::string text = "a b c\nn[1-2] d\na b c\n";
-    EXPECT_THAT(hosts_of_file(text, SecondColumn::kSite), ElementsAre("a in b c", "n1 in d", "n2 in d"));
-    EXPECT_THAT(hosts_of_file(text, SecondColumn::kSiteIfShared),
-                ElementsAre("a", "b", "c", "n1", "n2", "d"));
+TEST(HostList, TakesEveryOtherWordForAHost) {
+    EXPECT_THAT(hosts_of_file("a b c\nn[1-2] d\ne d\na b c\nhttp://h/?x=1 unix:/a=b\n"),
+                ElementsAre("a", "b", "c", "n1", "n2", "d", "e", "http://h/?x=1", "unix:/a=b"));
+}
+
+TEST(HostList, RefusesAVariableBeforeAHost) {
+    for (const char* text : {"zone=x", "a zone=x b"}) EXPECT_THROW(hosts_of_file(text), Error) << text;
 }
 
 TEST(HostList, RefusesMalformedAndHugeRanges) {

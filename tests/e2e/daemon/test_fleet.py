@@ -49,7 +49,7 @@ class FromAFile(FleetTest):
         """A file of them; the first two are in hall-1, the others in hall-2."""
         path = self.folder / "hosts"
         path.write_text("# the fleet\n" + "".join(
-            f"{daemon.rpc_address}  hall-{1 if i < 2 else 2}  # number {i}\n" for i, daemon in enumerate(daemons)))
+            f"{daemon.rpc_address}  zone=hall-{1 if i < 2 else 2}  # number {i}\n" for i, daemon in enumerate(daemons)))
         return f"@{path}"
 
     def test_a_torrent_from_add_to_remove(self):

@@ -33,17 +33,12 @@ class Messages(LauncherCase):
         for to in ("./a:", "10:30"):
             self.assertIn("would be created", self.push("a", "--dry-run", to=to).stdout)
 
-    def test_a_second_column_that_puts_all_hosts_into_one_zone_is_named(self):
-        (self.folder / "list").write_text("a c\nb c\n")
+    def test_every_word_of_a_host_file_is_a_host_unless_it_sets_a_variable(self):
+        (self.folder / "list").write_text("a c\nb c\nd, e  zone=hall-1\n")
         self.environment["HOME"] = str(self.folder)
-        self.assertIn("all hosts in the zone 'c'", self.push("@~/list", "--dry-run", "--quiet").stderr)
-
-    def test_a_second_column_that_may_have_been_meant_as_zones_is_named(self):
-        self.environment["HOME"] = str(self.folder)
-        for text, warns in (("n[1-2] x\nn[3-4] y\n", True), ("n[1-2] zone=x\nn[3-4] zone=y\n", False), ("a b\nc d\n", False),
-                            ("n[1-2] x\nn[3-4] x\nc y\n", False)):
-            (self.folder / "list").write_text(text)
-            self.assertEqual("'x' in the host file's second column is taken for a host" in self.push("@~/list", "--dry-run", "--quiet").stderr, warns)
+        self.assertEqual(self.push("@~/list", "--quiet").stderr, "")
+        for host in "abcde":
+            self.assert_delivered(self.out(host))
 
     def test_install_names_another_architecture(self):
         write_script(self.folder / "uname", "echo Linux vax")

@@ -90,7 +90,7 @@ class PushWithHostFile(Push):
     def __init__(self, cluster, size, zone_name=lambda host: "", **options):
         super().__init__(cluster, size, **options)
         self.host_file = self.folder / "hosts"
-        self.host_file.write_text("".join(f"{host.name} {zone_name(host)}\n" for host in self.receivers))
+        self.host_file.write_text("".join(f"{host.name} zone={zone_name(host)}\n" for host in self.receivers))
 
     def deliver(self):
         self.push = self.spawn(self.origin, program("shoal"), "push", self.source, "--to", f"{DISK}/{self.folder.name}",
