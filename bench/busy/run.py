@@ -40,7 +40,7 @@ def publish(route: Any, name: str, size: int) -> Callable[[], float]:
     source.write_bytes(os.urandom(size))
     copies = [route.directory(host) / name / "current" / source.name for host in route.receivers]
     start = time.monotonic()
-    route.finish(route.shoal(route.origin, "publish", name, source))
+    route.finish(route.shoal(route.origin, "publish", name, source, "--no-wait"))
 
     def seconds() -> float:
         wait_until(lambda: all(copy.exists() for copy in copies), "the hosts have the release", TIMEOUT)

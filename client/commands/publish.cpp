@@ -183,8 +183,13 @@ void setup_publish(CLI::App& app) {
                      "Seed from this process even if a local daemon is running");
     add_duration(command, "--seed-for", options.seeding.seed_for,
                  "Seed from this process for this long; by default the local daemon seeds, or without one "
-                 "this process does, and waits as with --wait");
+                 "this process does until the hosts run the release");
     add_wait_options(command, options.limits, &options.wait);
+    command.get_option("--wait")->description(
+        "Wait for the hosts even with --seed-for, or if none follows the channel yet; --stop-at, "
+        "--max-unavailable and --deadline imply this");
+    command.add_flag("--no-wait", options.no_wait,
+                     "Do not wait until the hosts run the release, which the local daemon must then serve");
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
         ->excludes("--from-list");
@@ -203,7 +208,7 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--wait", "--json"});
+    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--no-wait", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");

@@ -527,8 +527,8 @@ def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLi
             options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> Release:
     """Publishes a local file or directory as a channel's current release.
 
-    Like the command, it waits until the followers run the release if no local daemon serves that, or with the option --wait. It then raises
-    ReleaseRejected if hosts fail, and TimedOut at the --deadline. With --seed-for, or while no host follows, it seeds until Release.stop().
+    Like the command, it waits until the followers run the release, unless it has the option --no-wait. It raises ReleaseRejected if hosts
+    fail, and TimedOut at the --deadline. With --seed-for, or while no host follows and no local daemon runs, it seeds until Release.stop().
 
     channel: the channel's file, or its name in a fleet
     key: the file with a publisher's secret key; in a fleet, the operator's by default

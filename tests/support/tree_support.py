@@ -87,7 +87,7 @@ class TreeCase(ChannelCase):
         self.publisher = start_local_daemon(self)
 
     def publish_tree(self, source, *words, code=0):
-        done = self.run_program("shoal", "publish", "camera/latest", source, "--key", "camera.key", *LOCAL, *words, code=code, cwd=self.folder)
+        done = self.run_program("shoal", "publish", "camera/latest", source, "--key", "camera.key", "--no-wait", *LOCAL, *words, code=code, cwd=self.folder)
         return done.stdout + done.stderr
 
     def follower(self, name, *words):

@@ -69,11 +69,14 @@ Change change_implied_by_head(const ChannelState& state) {
             kept_with(state, signed_predecessor(state))};
 }
 
+bool is_recorded(const ChannelState& state) {
+    return state.history.change && state.history.change->describes(current_head(state));
+}
+
 /// A change for which no job waits is finished once most hosts run its release.
 Change last_change(const ChannelState& state) {
     const channel::Head& head = current_head(state);
-    const auto& recorded = state.history.change;
-    Change change = recorded && recorded->describes(head) ? *recorded : change_implied_by_head(state);
+    Change change = is_recorded(state) ? state.history.change.value() : change_implied_by_head(state);
     if (change.state == Change::State::kSent && !head.staged() && most_hosts_run(state, change.desired))
         change.state = Change::State::kFinished;
     return change;
@@ -84,10 +87,7 @@ bool has_ended(const Change& change) {
 }
 
 Change::State first_state(const ChangeRequest& request) {
-    // Even without waiting, a rollback is in progress until its command has ended, so that a killed one is
-    // not done twice.
-    return request.waits || request.action == Change::Action::kRollback ? Change::State::kInProgress
-                                                                        : Change::State::kSent;
+    return request.waits ? Change::State::kInProgress : Change::State::kSent;
 }
 
 /// Staging replaces a change whose job has ended early, but not one that hosts were left to finish alone.
@@ -101,8 +101,6 @@ std::optional<ReleaseName> assigned_while_staged(const ChannelState& state) {
 ChangeStep begin_change(const ChannelState& state, const ChangeRequest& request, const ReleaseName& desired) {
     ChangeStep step{{request.action, first_state(request), desired, stable_release(state),
                      state.current ? current_head(state).release : 0}};
-    // The trackers then count its number as used.
-    step.change.replaces = std::max(step.change.replaces, state.outdated_release);
     if (request.staged)
         step.wave = channel::Wave{0, {}, assigned_while_staged(state)};
     else if (request.action == Change::Action::kRollout)
@@ -153,6 +151,23 @@ Error not_kept(const ChannelState& state, const std::string& what) {
             "name one of them with --release, or publish its content again"};
 }
 
+/// Whether a rollback or an automatic return has made the head's release the current one. Throws Error if the
+/// trackers have lost what would show that.
+bool has_returned(const ChannelState& state) {
+    const channel::Head& head = current_head(state);
+    if (is_recorded(state)) {
+        const Change last = last_change(state);
+        return last.state == Change::State::kUndone || last.action == Change::Action::kRollback;
+    }
+    // Only the head that publishes a release can have its number as the sequence.
+    if (head.staged() || head.sequence == head.release) return false;
+    if (state.history.last && state.history.last->number > head.release) return true;
+    if (!state.history.records_changes) return false;
+    throw Error(ExitCode::kUsage, fmt::format("release {}", head.release),
+                "the trackers do not know how it became the current one, so a rollback may have led to it",
+                "name the target with --release; 'shoal channel status' lists the releases");
+}
+
 /// The target of a rollback that names none. It is the head's own release if the fleet has just returned.
 ReleaseName way_back(const ChannelState& state) {
     std::optional<channel::Sha256> digest;
@@ -160,10 +175,7 @@ ReleaseName way_back(const ChannelState& state) {
         if (const auto name = state.current ? stable_release(state) : state.history.last)
             digest = name->digest;
     } else {
-        const Change last = last_change(state);
-        if (last.state == Change::State::kUndone ||
-            (last.action == Change::Action::kRollback && !has_ended(last)))
-            return last.assigned();
+        if (has_returned(state)) return current_head(state).newest();
         digest = signed_predecessor(state);
     }
     const std::string newest =

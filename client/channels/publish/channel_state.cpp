@@ -1,7 +1,5 @@
 #include "client/channels/publish/channel_state.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <chrono>
 
@@ -14,31 +12,6 @@ namespace {
 /// if the follower or the tracker is too old to recover a signed head.
 constexpr std::int64_t kMaxReportedLead = 1000;
 
-bool still_awaits_reports(const ChannelControl& control) {
-    try {
-        return control.history().awaits_reports;
-    } catch (const Error& failure) {
-        if (failure.code() != ExitCode::kNoPeer) throw;
-        return false;  // read_state() decides whether it can do without a tracker
-    }
-}
-
-/// A release that reached no tracker is outdated once they have a head that it did not follow. Its sequence
-/// can still be the higher one, because it has skipped numbers or was signed several times.
-void replace_outdated_release(const ChannelControl& control, ChannelState& state, const Warn& warn) {
-    if (!state.current || !state.current->said.unsent_after ||
-        state.history.sequence <= state.current->last_sent())
-        return;
-    const channel::Head unsent = state.current->said.head.head;
-    auto newest = control.current_at_trackers();
-    if (newest && newest->said.head.head.newest() == unsent.newest()) return;  // followers have brought it
-    warn(fmt::format("ignoring release {}: it did not reach the trackers, and they have a newer head",
-                     unsent.release));
-    state.history.used.add(unsent.release, unsent.sequence);  // the DHT or a peer may still have it
-    state.outdated_release = unsent.release;
-    state.current = std::move(newest);
-}
-
 }  // namespace
 
 channel::UsedNumbers ChannelState::used_numbers() const {
@@ -50,6 +23,7 @@ channel::UsedNumbers ChannelState::used_numbers() const {
             used.add(head.release, head.sequence);
         else
             used.add_after_gap(head.release, head.sequence);
+        used.add(current->replaced.release, current->replaced.sequence);
     }
     const channel::UsedNumbers verified = used;
     for (const HostStatus& host : hosts)
@@ -93,28 +67,19 @@ ChannelState read_state(const ChannelControl& control, const StopSignal& stop, c
     using Clock = std::chrono::steady_clock;
     const Clock::time_point until = Clock::now() + std::chrono::seconds(30);
     for (bool first = true;; first = false) {
-        ChannelState state{control.current(), {}, {}};
-        try {
-            state.history = control.history();
-            state.hosts = control.hosts();
-        } catch (const Error& failure) {
-            if (!state.current || state.current->at_trackers || failure.code() != ExitCode::kNoPeer) throw;
-        }
+        ChannelState state{control.current(), control.history(), control.hosts()};
         // A follower's report may have brought a later head while this was read.
         const bool outdated = state.current && state.current->at_trackers &&
                               state.history.sequence > state.current->said.head.head.sequence;
         if (!state.history.awaits_reports && outdated) state.current = control.current();
-        if (!state.history.awaits_reports || Clock::now() >= until) {
-            replace_outdated_release(control, state, warn);
-            return state;
-        }
+        if (!state.history.awaits_reports || Clock::now() >= until) return state;
         if (first) warn("a tracker has just started: waiting for the followers to confirm its state");
         // The head comes with its whole manifest, so only the status is polled.
         do {
             if (stop.wait_for(std::chrono::milliseconds(500)))
                 throw Error(ExitCode::kInterrupted, control.root().name, "interrupted",
                             "nothing was changed");
-        } while (Clock::now() < until && still_awaits_reports(control));
+        } while (Clock::now() < until && control.history().awaits_reports);
     }
 }
 

@@ -12,9 +12,8 @@ namespace shoal::client {
 /// What a command knows about a channel before it signs anything.
 struct ChannelState {
     std::optional<CurrentHead> current;
-    ChannelTrackers::History history;  ///< empty, like `hosts`, if no tracker can be reached
+    ChannelTrackers::History history;
     std::vector<HostStatus> hosts;
-    std::int64_t outdated_release = 0;  ///< signed here, but the trackers have a newer head instead; 0: none
 
     /// These two are higher than any that the trackers, this host or the followers know.
     [[nodiscard]] std::int64_t next_release() const;

@@ -10,10 +10,8 @@
 
 namespace shoal::client {
 
-ChannelUpkeep::ChannelUpkeep(const PublisherOptions& channel, const PublishOptions& options,
-                             WatchWarnings& warnings)
+ChannelUpkeep::ChannelUpkeep(const PublisherOptions& channel, WatchWarnings& warnings)
     : channel_(channel),
-      options_(options),
       warnings_(warnings),
       publisher_(std::make_unique<Publisher>(channel, Signs::kReleases, std::ref(warnings))) {}
 
@@ -83,7 +81,7 @@ bool ChannelUpkeep::follow_root() {
 }
 
 void ChannelUpkeep::keep_head(ReleaseRule& rule, Seeder& seeder) {
-    const auto current = renew_head(*publisher_, options_, last_manifest_);
+    const auto current = renew_head(*publisher_, last_manifest_);
     if (!current) rule.forget_release();  // the trackers lost a release that was not signed here
     if (current && !current->at_trackers) return;
     if (current && has_released()) seeder.set_items(last_hash_, publisher_->items_of(current->said));

@@ -17,7 +17,7 @@ namespace shoal::client {
 class ChannelUpkeep {
   public:
     /// Throws Error as Publisher does.
-    ChannelUpkeep(const PublisherOptions& channel, const PublishOptions& options, WatchWarnings& warnings);
+    ChannelUpkeep(const PublisherOptions& channel, WatchWarnings& warnings);
 
     /// The reference is valid until the next maintain().
     [[nodiscard]] const Publisher& publisher() const { return *publisher_; }
@@ -48,7 +48,6 @@ class ChannelUpkeep {
     void keep_head(ReleaseRule& rule, Seeder& seeder);
 
     const PublisherOptions& channel_;
-    const PublishOptions& options_;
     WatchWarnings& warnings_;
     std::unique_ptr<Publisher> publisher_;
     std::unique_ptr<WatcherHeartbeat> heartbeat_;

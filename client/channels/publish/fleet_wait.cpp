@@ -148,12 +148,6 @@ void FleetWait::finish() {
     record();
 }
 
-void FleetWait::leave_to_hosts() {
-    if (change_.state != channel::Change::State::kInProgress) return;
-    change_.state = channel::Change::State::kSent;
-    record();
-}
-
 void FleetWait::record() {
     try {
         control_.record(change_);
@@ -247,11 +241,7 @@ void FleetWait::widen_empty_wave(const std::vector<HostStatus>& hosts) {
 }
 
 void FleetWait::follow_later_head() {
-    std::int64_t there = control_.current_sequence();
-    if (there < change_.sequence && calls_.resend) {
-        calls_.resend();
-        there = control_.current_sequence();
-    }
+    const std::int64_t there = control_.current_sequence();
     if (there <= change_.sequence) return;
     if (const auto current = control_.current()) {
         // A renewal changes nothing for the hosts, and a rollout of a staged release does not stop its

@@ -45,7 +45,6 @@ struct WaitCalls {
     Warn warn;
     std::function<void(const std::string&)> progress;  ///< gets a line now and then during a long wait
     Pause pause;
-    std::function<void()> resend{};  ///< if set, it runs when the trackers answer with an older head
 };
 
 /// Waits until a channel's hosts run a release, for `publish`, `rollout` and `rollback`. If too many fail, it
@@ -75,8 +74,6 @@ class FleetWait {
     void require_no_failure();
     /// Records that the change has succeeded, after its last wait.
     void finish();
-    /// Records that no job waits for a change in progress.
-    void leave_to_hosts();
     /// The share of the expected wave, which is raised if all its hosts leave.
     [[nodiscard]] std::int64_t share() const { return wave_.share; }
     /// The result of the last wait.

@@ -99,10 +99,9 @@ std::optional<Published::Removed> check_removals(const PublishOptions& options,
     return removed;
 }
 
-/// Signs the head again if it is old, if `step` changes it, or if it did not reach the trackers. They may
-/// find a head too old that they never had.
+/// Signs the head again if it is old, if `step` changes it, or if the trackers lack it.
 void refresh_head(const Publisher& publisher, CurrentHead& current, const ChangeStep* step,
-                  const std::string& manifest, bool others) {
+                  const std::string& manifest) {
     SaidHead& said = current.said;
     const channel::Head& head = said.head.head;
     const bool old = head.expires - publisher.root().lifetime / 2 < std::time(nullptr);
@@ -117,31 +116,30 @@ void refresh_head(const Publisher& publisher, CurrentHead& current, const Change
     if (current.at_trackers)
         publisher.point(again, change);
     else
-        current.at_trackers =
-            publisher.publish({again, *said.release, manifest}, others, change, current.last_sent());
+        publisher.publish({again, *said.release, manifest}, change);
+    current.at_trackers = true;
     said.head = again;
 }
 
-bool waits_for_hosts(const PublishOptions& options, const Announced& announced) {
-    return options.wait || (!announced.by_daemon && !options.seeding.seed_for && !options.watch);
+bool waits_for_hosts(const PublishOptions& options) {
+    return !options.no_wait && !options.watch && (options.wait || !options.seeding.seed_for);
 }
 
 /// @param announced  gets the head that is current afterwards, and its step
 Published make_current(const PublishOptions& options, const Publisher& publisher, ChannelState state,
                        const std::string& last_manifest, ReleaseContent& content, Announced& announced) {
     const std::string& manifest = content.seed().manifest;
-    // Without a daemon we tell the DHT and peers ourselves, while we serve the content.
-    const bool others = options.seeding.profile.dht;
     auto& current = state.current;
     const bool repeats = is_current(current, manifest) && !state.is_superseded();
+    const bool waits =
+        waits_for_hosts(options) && (options.wait || announced.has_hosts || !announced.by_daemon);
     ChangeStep& step = announced.step =
         plan_change(state, {channel::Change::Action::kPublish,
                             repeats ? std::optional(current->said.head.head.release) : std::nullopt,
-                            options.staged, waits_for_hosts(options, announced), options.limits.retry});
+                            options.staged, waits, options.limits.retry});
     if (repeats) {
         const bool switches = current->said.head.head.staged() && !options.staged;
-        refresh_head(publisher, *current, &step, manifest, others);
-        announced.at_trackers = current->at_trackers;
+        refresh_head(publisher, *current, &step, manifest);
         const SaidHead& said = announced.said.emplace(std::move(current->said));
         return result_of(switches ? Outcome::kSwitched : Outcome::kThere, said.release->release,
                          said.head.head.sequence);
@@ -159,8 +157,7 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
     const std::int64_t sequence = state.sequence_for_next_release();
     announced.said = {publisher.sign(sequence, made.name(), step.wave, torrent), made};
     content.require_unchanged();
-    announced.at_trackers = publisher.publish({announced.said->head, made, manifest}, others, step.change,
-                                              current ? current->last_sent() : state.history.sequence);
+    publisher.publish({announced.said->head, made, manifest}, step.change);
     return result_of(Outcome::kNew, made.release, sequence, to_fetch, removed);
 }
 
@@ -186,25 +183,8 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
 }
 
-/// Sends a release to trackers that were unreachable when it was published, unless a later job on this
-/// machine has replaced it. Returns whether the trackers have its head or a later one. Throws Error
-/// (kRefused) if it cannot be sent any more.
-bool resend_release(const Publisher& publisher, const Announced& announced, const std::string& manifest) {
-    const channel::Head& ours = announced.said.value().head.head;
-    auto current = publisher.current_without_warnings();
-    if (!current || current->said.head.head.sequence < ours.sequence)
-        throw Error(ExitCode::kRefused, fmt::format("release {}", ours.release),
-                    "the trackers do not have it, and another publisher may have used its number",
-                    "publish again");
-    const channel::Head& last = current->said.head.head;
-    if (!current->at_trackers && last.newest() == ours.newest() && last.wave == ours.wave)
-        refresh_head(publisher, *current, &announced.step, manifest, true);
-    return current->at_trackers;
-}
-
 FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& options,
-                         const Announced& announced, const std::string& manifest, Job& job,
-                         WaitCalls::Pause pause) {
+                         const Announced& announced, Job& job, WaitCalls::Pause pause) {
     const channel::Head& head = announced.said.value().head.head;
     const auto on_event = [&job, head](const RolloutEvent& event) {
         // In a job's report, "stopped" is the end of seeding.
@@ -212,11 +192,7 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
                                   head.channel, head.release, event.text, event.counts, event.skipped);
     };
     const auto progress = [&job](const std::string& text) { job.report.tell(text); };
-    const auto resend = [&, sent = announced.at_trackers]() mutable {
-        if (!sent) sent = resend_release(publisher, announced, manifest);
-    };
-    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause), resend},
-                   "publish");
+    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
     wait.start(head.sequence, announced.step);
     if (head.staged()) wait.expect(fmt::format("release {}", head.release), {});
     return wait;
@@ -258,28 +234,31 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
     // Before anybody hears of it, so that who follows here too finds it.
     announced.by_daemon = !options.seeding.seed_for && !options.no_daemon &&
                           content.hand_over(publisher.root().name, options.seeding, job.stop);
+    if (options.no_wait && !announced.by_daemon && !options.seeding.seed_for && !options.watch)
+        throw Error(ExitCode::kUsage, "--no-wait",
+                    "no local daemon would serve the release, so nothing was published",
+                    "start 'shoal daemon' on this host, or leave the option out");
     ChannelState state = read_state(publisher, job.stop, job.warn());
-    const bool has_hosts = !state.hosts.empty();
+    announced.has_hosts = !state.hosts.empty();
     Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
                                                               last_manifest, content, announced)
                                                : offer(options, publisher, state, content);
     result.snapshot = content.source_is_free();
-    result.waits = announced.said && waits_for_hosts(options, announced) && (options.wait || has_hosts);
+    result.waits = announced.said && waits_for_hosts(options) && (options.wait || announced.has_hosts);
     job.report.published(job.facts, result);
     return announced;
 }
 
-std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishOptions& options,
-                                      const std::string& manifest) {
+std::optional<CurrentHead> renew_head(const Publisher& publisher, const std::string& manifest) {
     auto current = publisher.current();
     if (current && (current->at_trackers || is_current(current, manifest)))
-        refresh_head(publisher, *current, nullptr, manifest, options.seeding.profile.dht);
+        refresh_head(publisher, *current, nullptr, manifest);
     return current;
 }
 
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy) {
-    if (options.wait && !publisher.signs_heads())
+    if (options.wait && !options.no_wait && !publisher.signs_heads())
         throw Error(ExitCode::kUsage, "--wait", "this key may only sign releases, so no host will switch",
                     "add --key with a head key, or run 'shoal rollout' afterwards");
     options.limits.validate();  // fails before anything is published
@@ -337,8 +316,11 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                             printable(create.content.string())));
         LocalDaemon daemon = content.leave_with_daemon();
         drop_old_releases(publisher, current, daemon, job);
-        if (!options.wait) return;
-        FleetWait wait = wait_for_hosts(publisher, options, announced, content.seed().manifest, job,
+        if (!announced.said || !waits_for_hosts(options)) return;
+        if (!announced.has_hosts && !options.wait)
+            return job.report.tell(fmt::format(
+                "no host follows {} yet: hosts get the release after 'shoal follow'", publisher.root().name));
+        FleetWait wait = wait_for_hosts(publisher, options, announced, job,
                                         [&](auto time) { return job.stop.wait_for(time); });
         return wait_and_finish(wait, options);
     }
@@ -348,13 +330,12 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     seeding.seeder().add(content.seed());
     if (said) seeding.seeder().set_items(job.facts.info_hash, publisher.items_of(*said));
     if (!said) return seeding.run();
-    FleetWait wait = wait_for_hosts(publisher, options, announced, content.seed().manifest, job,
-                                    [&](auto time) { return !seeding.step(time); });
-    const bool timed = options.seeding.seed_for.has_value();
-    if (options.wait || !timed) wait_and_finish(wait, options);
-    if (!timed) return seeding.finish();
+    FleetWait wait =
+        wait_for_hosts(publisher, options, announced, job, [&](auto time) { return !seeding.step(time); });
+    if (waits_for_hosts(options)) wait_and_finish(wait, options);
+    if (!options.seeding.seed_for) return seeding.finish();
     seeding.run();
-    if (!options.wait && !job.stop.requested()) wait.require_no_failure();
+    if (!waits_for_hosts(options) && !job.stop.requested()) wait.require_no_failure();
 }
 
 }  // namespace shoal::client

@@ -22,7 +22,8 @@ struct PublishOptions {
     bool no_daemon =
         false;  ///< serves it from this process although this machine has a daemon, as `seed_for` does
     SeedingOptions seeding;  ///< for serving it from this process; without `seed_for`, until the wait ends
-    bool wait = false;       ///< for the hosts, also with a daemon or with `seed_for`
+    bool wait = false;       ///< for the hosts, also with `seed_for` or if the channel has none yet
+    bool no_wait = false;    ///< overrides `wait`
     bool watch = false;      ///< see watch_directory(), which never waits
     WaitLimits limits;
 };
@@ -41,7 +42,7 @@ manifest::CreateOptions release_options(const Publisher& publisher, const Publis
 struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it
-    bool at_trackers = true;       ///< false: no tracker could be reached
+    bool has_hosts = false;        ///< the trackers list a host that follows the channel
     ChangeStep step{};
 };
 
@@ -51,9 +52,8 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
                            Job& job, const std::string& last_manifest = {});
 
 /// Renews the current head if it is past half its lifetime, whichever release it names, and sends the
-/// trackers a release that they missed. Returns the head; none: the channel is empty.
+/// trackers a release that they have lost. Returns the head; none: the channel is empty.
 /// @param manifest  of the release that was published last from this process; may be empty
-std::optional<CurrentHead> renew_head(const Publisher& publisher, const PublishOptions& options,
-                                      const std::string& manifest);
+std::optional<CurrentHead> renew_head(const Publisher& publisher, const std::string& manifest);
 
 }  // namespace shoal::client

@@ -33,7 +33,7 @@ std::string user_and_machine() {
                        machine_name());
 }
 
-/// Without a tracker, this machine may have given a release a number that another machine had used.
+/// After the trackers have lost a release of this machine, another machine may have used its number.
 bool reuses_number(const SaidHead& said, const std::vector<channel::ReleaseName>& kept) {
     const channel::ReleaseName ours = said.head.head.newest();
     return said.release && std::ranges::count(kept, ours) == 0 &&
@@ -94,24 +94,23 @@ std::optional<CurrentHead> Publisher::read_current(const ChannelTrackers& tracke
     std::optional<SaidHead> said;
     if (is_there(files().said()))
         said = read_said(read_file(files().said(), kMostSaid), root(), files().said().string());
-    try {
-        auto newest = head_at(trackers);
-        if (newest && (!said || said->head.head.sequence <= newest->said.head.head.sequence ||
-                       reuses_number(*said, trackers.history().releases)))
-            return newest;
+    auto newest = head_at(trackers);
+    if (!said) return newest;
+    const channel::Head& ours = said->head.head;
+    if (!newest) {
         // Others have published since, and the last of them by a key that was revoked.
-        if (!newest && said && said->head.head.sequence < trackers.history().sequence) return std::nullopt;
-    } catch (const Error& failure) {
-        if (failure.code() != ExitCode::kNoPeer || !said) throw;
-        warn(fmt::format("{}: continuing from the last head signed on this host, release {}", failure.what(),
-                         said->head.head.release));
+        if (ours.sequence < trackers.history().sequence) return std::nullopt;
+    } else if (const channel::Head& theirs = newest->said.head.head; said->unsent_after &&
+                                                                     theirs.sequence > *said->unsent_after &&
+                                                                     theirs.newest() != ours.newest()) {
+        warn(fmt::format("ignoring release {}: it did not reach the trackers, and they have a newer head",
+                         ours.release));
+        newest->replaced.add(ours.release, ours.sequence);
+        return newest;
+    } else if (ours.sequence <= theirs.sequence || reuses_number(*said, trackers.history().releases)) {
+        return newest;
     }
-    if (!said) return std::nullopt;
     return CurrentHead{std::move(*said), false, {}};
-}
-
-std::optional<CurrentHead> Publisher::current_at_trackers() const {
-    return head_at(trackers_.without_warnings());
 }
 
 std::int64_t Publisher::current_sequence() const {
@@ -124,24 +123,10 @@ std::vector<HostStatus> Publisher::hosts() const {
     return read_hosts(trackers_.without_warnings().ask("hosts"), steady_seconds());
 }
 
-bool Publisher::publish(const channel::Publication& publication, bool others,
-                        const std::optional<channel::Change>& change, std::int64_t last_sent) const {
-    std::optional<Error> away;
-    try {
-        trackers_.publish(publication, signed_change(change, publication.head.head.sequence));
-    } catch (const Error& failure) {
-        if (failure.code() != ExitCode::kNoPeer) throw;
-        away = failure;
-    }
-    const bool daemon =
-        tell_others({publication.head, publication.release, away ? std::optional(last_sent) : std::nullopt});
-    if (!away) return true;
-    if (!daemon && !others) throw Error(*away);
-    warn_(
-        fmt::format("{}: followers get it from the DHT and from peers; publish it again when a "
-                    "tracker is back",
-                    away->what()));
-    return false;
+void Publisher::publish(const channel::Publication& publication,
+                        const std::optional<channel::Change>& change) const {
+    trackers_.publish(publication, signed_change(change, publication.head.head.sequence));
+    tell_others({publication.head, publication.release});
 }
 
 void Publisher::point(const channel::SignedHead& head, const std::optional<channel::Change>& change) const {
@@ -163,14 +148,14 @@ std::vector<std::string> Publisher::items_of(const SaidHead& said) const {
     return items;
 }
 
-bool Publisher::tell_others(const SaidHead& said) const {
+void Publisher::tell_others(const SaidHead& said) const {
     try {
         write_file_atomically(files().said(), write_said(said), Overwrite::kYes);
     } catch (const Error& failure) {
-        warn_(fmt::format("{}: this host cannot publish while the trackers are down", failure.what()));
+        warn_(
+            fmt::format("{}: if the trackers lose this head, its numbers may be used again", failure.what()));
     }
-    auto daemon = local_daemon();
-    return daemon && daemon->say(root().name, items_of(said));
+    if (auto daemon = local_daemon()) daemon->say(root().name, items_of(said));
 }
 
 std::string Publisher::signed_change(std::optional<channel::Change> change, std::int64_t sequence) const {

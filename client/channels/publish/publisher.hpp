@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "channel/head.hpp"
+#include "channel/used_numbers.hpp"
 #include "client/channels/publish/channel_file.hpp"
 #include "client/channels/publish/local_daemon.hpp"
 #include "client/channels/publish/publisher_files.hpp"
@@ -36,17 +37,14 @@ enum class Signs {
 /// A channel's current release, as far as its publisher can tell.
 struct CurrentHead {
     SaidHead said;
-    bool at_trackers = true;  ///< false: it was said from here, and they do not have it, or cannot be asked
-    std::string manifest{};   ///< the release's, with its chunk index; empty: it was said from here
+    bool at_trackers = true;          ///< false: it was said from here, and they do not have it
+    std::string manifest{};           ///< the release's, with its chunk index; empty: it was said from here
+    channel::UsedNumbers replaced{};  ///< of an unsent head (see SaidHead), which the DHT may still have
 
     /// What followers have that no wave has reached; none: nothing yet.
     [[nodiscard]] std::optional<channel::ReleaseName> everybodys() const {
         const channel::Head& head = said.head.head;
         return head.staged() ? head.wave->others : head.newest();
-    }
-    /// The sequence of the last head that is known to have reached a tracker.
-    [[nodiscard]] std::int64_t last_sent() const {
-        return said.unsent_after.value_or(said.head.head.sequence);
     }
 };
 
@@ -55,11 +53,9 @@ class ChannelControl {
   public:
     virtual ~ChannelControl() = default;
     [[nodiscard]] virtual const channel::Root& root() const = 0;
-    /// The head with the highest sequence that the trackers have, or that was sent from here, which also does
-    /// without a tracker; none: the channel is empty.
+    /// The head with the highest sequence that the trackers have, or that was sent from here; none: the
+    /// channel is empty.
     [[nodiscard]] virtual std::optional<CurrentHead> current() const = 0;
-    /// The same without what was signed here.
-    [[nodiscard]] virtual std::optional<CurrentHead> current_at_trackers() const = 0;
     [[nodiscard]] virtual ChannelTrackers::History history() const = 0;
     /// The sequence of the trackers' current head.
     [[nodiscard]] virtual std::int64_t current_sequence() const = 0;
@@ -98,7 +94,6 @@ class Publisher final : public ChannelControl {
     [[nodiscard]] std::optional<CurrentHead> current_without_warnings() const {
         return read_current(trackers_.without_warnings(), [](const std::string&) {});
     }
-    [[nodiscard]] std::optional<CurrentHead> current_at_trackers() const override;
     [[nodiscard]] ChannelTrackers::History history() const override { return trackers_.history(); }
     [[nodiscard]] std::int64_t current_sequence() const override;
     [[nodiscard]] std::vector<HostStatus> hosts() const override;
@@ -114,11 +109,8 @@ class Publisher final : public ChannelControl {
         trackers_.record(signed_change(change, change.sequence));
     }
 
-    /// @param others  followers hear of it also where no tracker can be told, and there is no daemon
-    /// @param last_sent  see CurrentHead::last_sent()
-    /// @return whether a tracker has it
-    bool publish(const channel::Publication& publication, bool others,
-                 const std::optional<channel::Change>& change, std::int64_t last_sent) const;
+    /// Throws Error (kNoPeer) if no tracker can be reached. Nobody else hears of the release then.
+    void publish(const channel::Publication& publication, const std::optional<channel::Change>& change) const;
     /// The head alone, of a release that the trackers keep.
     void point(const channel::SignedHead& head, const std::optional<channel::Change>& change = {}) const;
     /// For the DHT and for peers: mutable items of BEP 44.
@@ -137,8 +129,8 @@ class Publisher final : public ChannelControl {
     /// Adds the user and the sequence. Returns an empty string for no change.
     [[nodiscard]] std::string signed_change(std::optional<channel::Change> change,
                                             std::int64_t sequence) const;
-    /// Keeps it for current(), and gives it to the daemon of this machine. False where there is none.
-    bool tell_others(const SaidHead& said) const;
+    /// Keeps it for current(), and gives it to the daemon of this machine.
+    void tell_others(const SaidHead& said) const;
 
     std::unique_ptr<const ChannelFile> file_;  ///< stays where it is: the trackers refer to its root
     std::optional<channel::SecretKey> release_key_;

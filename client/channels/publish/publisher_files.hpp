@@ -13,6 +13,7 @@ struct PublisherFiles {
 
     [[nodiscard]] std::filesystem::path said() const { return channel.string() + ".said"; }
     [[nodiscard]] std::filesystem::path seen() const { return channel.string() + ".seen"; }
+    /// Version 0.6.0 may have left it.
     [[nodiscard]] std::filesystem::path rollback() const { return channel.string() + ".back"; }
     [[nodiscard]] std::filesystem::path hashes() const { return channel.string() + ".hashes"; }
     [[nodiscard]] std::filesystem::path mounts() const { return channel.string() + ".mounts"; }

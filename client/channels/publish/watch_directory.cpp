@@ -25,7 +25,7 @@ class DirectoryWatcher {
                      const PublishOptions& options, const SettleOptions& settle, Job& job)
         : job_(job),
           warnings_(job.warn(), [&job] { return job.stop.requested(); }),
-          upkeep_(channel, options, warnings_),
+          upkeep_(channel, warnings_),
           scanner_(
               path, upkeep_.publisher(), options, settle, [this] { return upkeep_.last_release(); }, job,
               std::ref(warnings_)),

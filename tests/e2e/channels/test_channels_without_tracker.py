@@ -2,13 +2,12 @@
 
 import hashlib
 import json
-import shutil
 import signal
 import socket
 import unittest
 import urllib.parse
 
-from channel_support import QUICK, REFUSED, ChannelCase, FollowingCase, Machine
+from channel_support import REFUSED, FollowingCase, Machine
 from client_support import FileServer, random_file
 from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import wait_until
@@ -34,25 +33,15 @@ class WithoutTracker(FollowingCase):
         self.node = self.start_program("shoal", "dht-node", "--listen", "127.0.0.1:0")
         return self.node.wait_for(r"listening on (\S+)").group(1)
 
-    def publish_alone(self, seed, *network):
-        """Release 2, while no tracker answers. The content."""
-        content = random_file(self.folder / "alone" / "today", 300_000, seed=seed)
-        publisher = self.start_program("shoal", "publish", "camera/latest", content, "--key", "camera.key", "--no-lsd", "--listen", "127.0.0.1:0",
-                                       *network, cwd=self.folder)
-        publisher.wait_for("published: camera/latest release 2")
-        self.assertIn("followers get it from the DHT", publisher.output())
-        return content.read_bytes()
-
     def test_a_release_reaches_machines_by_the_dht(self):
         node = self.dht_node()
-        machine = Machine(self, "one", "--dht-bootstrap", node)
+        machine = Machine(self, "one", "--dht-bootstrap", node, environment=NO_WAY)
         machine.follow()
-        self.release(1)
+        content = random_file(self.folder / "served" / "today", 300_000, seed=1)
+        self.start_program("shoal", "publish", "camera/latest", content, "--key", "camera.key", "--no-lsd", "--listen", "127.0.0.1:0",
+                           "--dht-bootstrap", node, cwd=self.folder)
         machine.wait("healthy", 1)
-        self.tracker.stop()
-        content = self.publish_alone(2, "--dht-bootstrap", node)
-        machine.wait("healthy", 2)
-        self.assertEqual(machine.current(), {"today": content})
+        self.assertEqual(machine.current(), {"today": content.read_bytes()})
 
     def test_a_standard_client_finds_the_release_by_the_channels_magnet(self):
         node = self.dht_node()
@@ -75,27 +64,20 @@ class WithoutTracker(FollowingCase):
         machine.wait("healthy", 1)
         self.node.stop(signal.SIGKILL)
         self.tracker.stop()
-        content = self.publish_alone(2, "--dht-bootstrap", node)
         view = wait_until(lambda: machine.view()["trackerTrouble"] and machine.view(), "the machine hears no tracker")
         self.assertEqual((view["state"], view["newest"]), ("healthy", 1))
         self.assertEqual(machine.current(), {"today": first})
         self.tracker.start()
-        self.shoal("publish", "camera/latest", self.folder / "alone" / "today", "--key", "camera.key", *QUICK)
+        content = self.release(2)
         machine.wait("healthy", 2)
         self.assertEqual(machine.current(), {"today": content})
 
-    def test_what_was_said_long_ago_is_published_when_a_tracker_is_back(self):
-        with self.days_ago(8):  # what is said is good for seven
-            self.publish()
-            self.tracker.stop()
-            random_file(self.content, 300_000, seed=2)
-            self.publish(code=4)
-        self.assertIn("already published: camera/latest release 2", self.publish())
-        self.assertEqual((self.latest()["release"], self.latest()["stale"]), (2, False))
-
-    def test_who_said_nothing_yet_needs_a_tracker(self):
+    def test_publish_needs_a_tracker_even_with_the_dht(self):
+        self.publish()
         self.tracker.stop()
-        self.assertIn("is shoal-tracker running there?", self.publish(code=4))
+        random_file(self.content, 300_000, seed=2)
+        self.assertIn("is shoal-tracker running there?", self.shoal("publish", "camera/latest", self.content, "--key", "camera.key", "--no-lsd",
+                                                                    "--listen", "127.0.0.1:0", "--dht-bootstrap", self.dht_node(), code=4))
 
     def test_a_follower_tells_another_that_hears_no_tracker(self):
         one = Machine(self, "one", "--limit-up", "30kB/s")
@@ -114,59 +96,6 @@ class WithoutTracker(FollowingCase):
         other.wait("healthy", 2)
         self.assertEqual(other.current(), {"today": content})
         self.assertNotEqual(other.view()["trackerTrouble"], "")
-
-
-class UnsentRelease(ChannelCase):
-    """Releases 1 to 3 and three renewals reach the tracker. Release 6, which skips numbers and has sequence 9, does not."""
-
-    def setUp(self):
-        super().setUp()
-        self.channel()
-        for seed in range(3):
-            random_file(self.content, 300_000, seed=seed)
-            self.publish()
-        for _ in range(3):
-            self.renew()
-        self.tracker.stop()
-        random_file(self.content, 300_000, seed=3)
-        self.assertIn("is shoal-tracker running there?", self.publish(code=4))
-        self.tracker.start()
-
-    def renew(self, code=0):
-        return self.run_program("shoal", "channel", "renew", "camera/latest", "--key", "camera.key", code=code, cwd=self.folder)
-
-    def roll_back(self):
-        return self.shoal("rollback", "camera/latest", "--key", "camera.key")
-
-    def roll_back_on_another_machine(self):
-        (other := self.folder / "other-machine").mkdir()
-        shutil.copy(self.folder / "camera-latest.channel", other)
-        self.run_program("shoal", "rollback", "camera/latest", "--key", self.folder / "camera.key", cwd=other)
-        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (2, 7))
-
-    def test_it_waits_for_the_next_publish_while_the_channel_is_unchanged(self):
-        self.assertIn("release 6: no tracker keeps it: publish its content again", self.renew(code=REFUSED).stderr)
-        self.assertIn("already published: camera/latest release 6", self.publish())
-        self.assertIn("renewed: camera/latest release 6", self.renew().stdout)
-
-    def test_a_rollback_withdraws_it_while_the_channel_is_unchanged(self):
-        self.assertIn("to release 3 from 6", self.roll_back())
-
-    def test_a_renewal_keeps_a_later_rollback_and_passes_its_sequence(self):
-        self.roll_back_on_another_machine()
-        self.assertIn("ignoring release 6: it did not reach the trackers", self.renew().stderr)
-        self.assertEqual((self.latest()["release"], self.latest()["sequence"]), (2, 10))
-        self.assertEqual(self.renew().stderr, "")
-
-    def test_a_rollback_does_not_lead_to_a_release_that_was_withdrawn_later(self):
-        self.roll_back_on_another_machine()
-        self.assertIn("to release 1 from 2", self.roll_back())
-        self.assertRegex(self.publish(), "^published: camera/latest release 7")
-
-    def test_its_content_follows_a_later_rollback_as_a_new_release(self):
-        self.roll_back_on_another_machine()
-        self.assertRegex(self.publish(), "^published: camera/latest release 7")
-        self.assertIn("to release 2 from 7", self.roll_back())
 
 
 class AsAFile(FollowingCase):

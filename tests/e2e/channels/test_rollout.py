@@ -198,7 +198,7 @@ class Rollback(FollowingCase):
         self.release(2)
         back = ("rollback", "camera/latest", "--key", "camera.key")
         self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal(*back))
-        self.assertIn("is the first release", self.shoal(*back, code=2))
+        self.assertIn("already rolled back: camera/latest to release 1 from 2", self.shoal(*back))
         self.release(3)
         self.assertIn("rolled back: camera/latest to release 1 from 3", self.shoal(*back))
 
@@ -228,7 +228,8 @@ class CutOff(FollowingCase):
         self.assertEqual(self.latest()["release"], 2)
         self.assertIn("already rolled back: camera/latest to release 2 from 3\n", self.shoal(*back))
         self.assertEqual(self.latest()["release"], 2)
-        self.assertEqual("rolled back: camera/latest to release 1 from 2\n", self.shoal(*back))
+        self.assertIn("already rolled back", self.shoal(*back))
+        self.assertEqual("rolled back: camera/latest to release 1 from 2\n", self.shoal(*back, "--release", 1))
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from client_support import random_file
 from shoal_testing.processes import Background, wait_until
 from shoal_testing.tools import program
 
-USAGE, STOPPED, DEADLINE, INTERRUPTED = 2, 7, 8, 130
+USAGE, NO_PEER, STOPPED, DEADLINE, INTERRUPTED = 2, 4, 7, 8, 130
 SERVING = ("--no-dht", "--no-lsd", "--listen", "127.0.0.1:0")
 
 
@@ -95,6 +95,7 @@ class Publishing(WaitingCase):
     def test_bad_limits_publish_nothing(self):
         self.publish("--stop-at", "some", code=USAGE)
         self.shoal("publish", "camera/latest", self.folder, "--key", "camera.key", "--watch", "--wait", code=USAGE)
+        self.assertIn("no local daemon would serve", self.publish_and_wait(1, "--no-wait", code=USAGE))
         self.assertIn("no release yet", self.latest(code=1))
 
 
@@ -104,15 +105,27 @@ class WithADaemon(WaitingCase):
         super().setUp()
         start_local_daemon(self)
 
-    def test_it_waits_only_if_asked_to(self):
-        self.assertNotIn("healthy", self.publish_and_wait(1))
+    def test_it_waits_for_the_hosts_unless_it_is_told_not_to(self):
+        self.assertIn("no host follows camera/latest yet", self.publish_and_wait(1))
+        self.assertIn("no host was there", self.publish_and_wait(1, "--wait", "--deadline", "1s", code=DEADLINE))
         machine = self.host("one")
-        machine.wait("healthy", 1)
-        self.bad.write_text("3\n")
-        self.assertIn("release 2: 1 of 1 healthy", self.publish_and_wait(2, "--wait"))
+        self.await_hosts("healthy", 1)
+        self.bad.write_text("3\n4\n")
+        self.assertIn("release 2: 1 of 1 healthy", self.publish_and_wait(2))
         self.assert_runs(machine, 2)
-        self.publish_and_wait(3, "--wait", code=STOPPED)
+        self.publish_and_wait(3, code=STOPPED)
+        self.assertNotIn("healthy", self.publish_and_wait(4, "--no-wait"))
+        machine.wait("failed", 4)
         self.assert_runs(machine, 2)
+
+    def test_it_fails_without_a_tracker_and_leaves_no_trace(self):
+        self.publish_and_wait(1)
+        self.tracker.stop()
+        for words in ([], ["--no-wait"]):
+            self.assertIn("is shoal-tracker running there?", self.publish_and_wait(2, *words, code=NO_PEER))
+        self.tracker.start()
+        self.assertIn("renewed: camera/latest release 1", self.shoal("channel", "renew", "camera/latest", "--key", "camera.key"))
+        self.assertRegex(self.publish_and_wait(2), "^published: camera/latest release 2")
 
 
 class Previous(WaitingCase):
@@ -249,6 +262,18 @@ class Numbers(WaitingCase):
         self.assert_runs(new, 2)
         self.assertIn("recovered from a follower", self.shoal("channel", "log", "camera/latest"))
         self.assertEqual(self.job(3), 3)
+
+    def test_a_rollback_is_not_guessed_after_the_tracker_has_lost_the_last_one(self):
+        self.job(2)
+        self.job(3)
+        self.roll_back("--wait")
+        self.replace_database([])
+        self.register()
+        wait_until(lambda: len(json.loads(self.call("GET", "?status")[1])["releases"]) == 2, "the follower restores the releases")
+        self.assertIn("name the target with --release", self.roll_back(code=USAGE))
+        self.assertEqual(self.latest()["release"], 2)
+        self.roll_back("--release", "1", "--wait")
+        self.assert_runs(self.machine, 1)
 
     def test_they_continue_after_a_key_is_replaced_without_any_host(self):
         self.job(2)

@@ -247,11 +247,6 @@ class UnchangedContent(channel_support.ChannelCase):
             for self.publisher_bin in (RELEASED_BIN, CURRENT_BIN):
                 self.publish()
                 self.assertEqual(len(ask(self.tracker, "status")["releases"]), number)
-            self.tracker.stop()
-            self.shoal("publish", CHANNEL, self.content, "--key", "camera.key", "--seed-for", "0s", "--no-lsd", "--listen", "127.0.0.1:0")
-            self.tracker.start()
-            self.publish()
-            self.assertEqual(len(ask(self.tracker, "status")["releases"]), number, "also without a tracker")
 
 
 class SharedRedis:

@@ -3,7 +3,7 @@
 import os
 import re
 
-from publisher_fixtures import CLIPS, CLIPS_ON_DISK, MOUNTS, ROLLBACK_NOTE, mount_disk, snapshots, watch
+from publisher_fixtures import CLIPS, CLIPS_ON_DISK, MOUNTS, mount_disk, snapshots, watch
 from released_support import CHANNEL, FLEET, LOCAL, ROOT, events, read, torrents, write
 from test_stored_formats import FOURTH_RELEASE, SEEDING, FixtureCase, replace_in, unpacked
 
@@ -97,6 +97,13 @@ class UnsentRelease(FixtureCase):
             said.write_bytes(record)
             self.assertIn("ignoring release 4", box.run("shoal", "channel", "renew", CHANNEL).stderr)
             self.assertEqual(latest(box), 1)
+            self.assertEqual(box.json("shoal", "channel", "latest", CHANNEL)["sequence"], 7, "above that of the unsent head")
+        self.for_each("unsent", check, "460248e")
+
+    def test_a_rollback_withdraws_it(self):
+        def check(box):
+            start_tracker(box)
+            self.assertIn("to release 2 from 4", box.run("shoal", "rollback", CHANNEL).stdout)
         self.for_each("unsent", check, "460248e")
 
 
@@ -105,13 +112,7 @@ class InterruptedRollback(FixtureCase):
         start_tracker(box)
         self.assertEqual(latest(box), 2)
         box.run("shoal", "rollback", CHANNEL)
-        self.assertFalse(ROLLBACK_NOTE.exists())
         return latest(box)
 
     def test_repeating_it_goes_no_further_back(self):
         self.for_each("rollback", lambda box: self.assertEqual(self.release_after_a_rollback(box), 2), FOURTH_RELEASE)
-
-    def test_newer_note_is_ignored(self):
-        with unpacked(f"rollback-{FOURTH_RELEASE}") as box:
-            replace_in(ROLLBACK_NOTE, b'"head"', b'"newer head"')
-            self.assertEqual(self.release_after_a_rollback(box), 1)

@@ -324,14 +324,15 @@ class Channel(FixtureCase):
             fetch(TRACKER_PORT, "/api/v1/channels", read("camera-latest.channel"), ADMIN)
         self.for_each("channel", check)
 
-    def test_bundles_and_last_head_without_a_tracker(self):
+    def test_bundles_without_a_tracker_and_the_last_head(self):
         def check(box):
             if not (ROOT / "2.bundle").exists():
                 return  # older than bundles and .said
             daemon = box.daemon()
             box.run("shoal", "channel", "import", "2.bundle")
             self.assertIn("has already been seen", box.run("shoal", "channel", "import", "1.bundle", code=REFUSED).stderr)
-            box.publish(3).wait_for("release 2")
+            box.tracker("--db", "tracker.db")
+            box.publish(3).wait_for("published: .* release 3")
             self.assertIsNone(daemon.process.poll())
         self.for_each("channel", check)
 

@@ -115,7 +115,6 @@ struct StartingTracker : ChannelControl {
         ++heads_read;
         return CurrentHead{{{{"cam", statuses_read, 1, {}}}, std::nullopt}};
     }
-    [[nodiscard]] std::optional<CurrentHead> current_at_trackers() const override { return current(); }
     [[nodiscard]] ChannelTrackers::History history() const override {
         ChannelTrackers::History status;
         status.awaits_reports = ++statuses_read < 4;

@@ -47,7 +47,6 @@ class RolloutTest : public testing::Test, public ChannelControl {
     [[nodiscard]] std::optional<CurrentHead> current() const override {
         return CurrentHead{{{head_}, std::nullopt}};
     }
-    [[nodiscard]] std::optional<CurrentHead> current_at_trackers() const override { return current(); }
     [[nodiscard]] ChannelTrackers::History history() const override {
         return {head_.sequence, release_name(2), {release_name(1), release_name(2)}, {}, false,
                 true,           change_};
