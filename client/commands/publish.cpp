@@ -175,7 +175,7 @@ void setup_publish(CLI::App& app) {
         .add_option("PATH", options.create.content,
                     "The file, directory or URL to publish; a URL begins with hf://, s3:// or https://")
         ->required();
-    add_tree_options(command, options.tree, true);
+    add_tree_options(command, options.tree);
     add_value(command, "--note", options.note, "TEXT", "One-line description of the release");
     command.add_flag("--staged", options.staged,
                      "Let followers download it without switching; 'shoal rollout' switches them");
@@ -192,7 +192,7 @@ void setup_publish(CLI::App& app) {
                      "Do not wait until the hosts run the release, which the local daemon must then serve");
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
-        ->excludes("--from-list");
+        ->excludes("--from-list", "--allow-open");
     add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
         ->needs("--watch");

@@ -9,13 +9,13 @@
 
 #include "client/commands/push_command.hpp"
 #include "client/commands/remote_sources.hpp"
-#include "client/content/open_writers.hpp"
 #include "client/push/agent/agent.hpp"
 #include "client/push/source/source_tree.hpp"
 #include "client/push/source/stall_guard.hpp"
 #include "common/net/host_list.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/url_secrets.hpp"
+#include "manifest/open_writers.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "manifest/path_rules.hpp"
 #include "sources/hub_cache_source.hpp"
@@ -146,9 +146,7 @@ void fill_hub_cache(push::PushOptions& options) {
     options.fill = push::Fill::kAdd;
     options.extra = ExtraFiles::kKeep;
     // The selection applied to the paths on the hub, not to those of the cache.
-    torrentgen::TreeOptions everything;
-    everything.whole_tree_by_default = true;
-    apply_tree_options(everything, options.create);
+    torrentgen::apply_tree_options({}, options.create);
 }
 
 /// Lists a source on a server before any host is started.
@@ -219,9 +217,9 @@ void push_group(const PushArguments& command, const push::PushOptions& common,
     } catch (const push::StaleHashes& stale) {
         // The copy of a remote source is downloaded again. Any other change may be damage, unless it has a
         // writer.
-        WriterProbe probe;
+        manifest::WriterProbe probe;
         const bool trusted = options.copy || std::ranges::any_of(stale.files, [&](const std::string& file) {
-                                 return probe.writers_of(file) == Writers::kSome;
+                                 return probe.writers_of(file) == manifest::Writers::kSome;
                              });
         if (!trusted) require_no_copy(stale, options, logins, job);
         job.warn()(
@@ -307,7 +305,7 @@ void setup_push(CLI::App& app) {
     command.add_flag("--sync", options.push.sync, "Flush the content to disk before it gets its final name");
     add_duration(command, "--timeout", options.push.timeout,
                  "Give up on a host after this long without progress");
-    add_tree_options(command, options.tree, true);
+    add_tree_options(command, options.tree);
     add_size(command, "--piece-size", options.push.create.piece_size,
              "Piece size; by default 64KiB to 5MiB, depending on the size of SOURCE");
     command

@@ -127,7 +127,7 @@ void share_each(const ShareCommand& options, const manifest::CreateOptions& crea
         }
     };
     each::create_each(
-        {create, torrents, options.force, [&](manifest::Walk walk) { check.run(walk, job.warn()); }},
+        {create, torrents, options.force, [&](const manifest::Walk& walk) { check.run(walk); }},
         {take, [&](const each::EachProgress& done) { return job.on_hashed()(done.bytes); }, job.warn()});
     const std::size_t found = seeds.size() + seeding.failures.size();
     if (found == 0) throw Error(ExitCode::kFileSystem, create.content.string(), "contains nothing to share");
@@ -193,7 +193,7 @@ void setup_share(CLI::App& app) {
     command.add_flag("--each", options.each,
                      "Create one torrent for each entry of PATH; entries that have not changed since the "
                      "last run are not hashed again");
-    add_tree_options(command, options.tree, true);
+    add_tree_options(command, options.tree);
     add_size(command, "--piece-size", options.create.piece_size, "Piece size; default: 5MiB");
     add_s3_options(command, options.s3);
     add_presign_option(command, options.s3);

@@ -6,7 +6,6 @@ add_library(shoal_content STATIC
   file_selection.cpp
   free_space.cpp
   hard_links.cpp
-  open_writers.cpp
   private_directory.cpp
   resume_record.cpp
   rewritten_files.cpp

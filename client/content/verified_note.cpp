@@ -79,7 +79,7 @@ void note_verified(const manifest::Manifest& manifest, const fs::path& content,
 bool is_noted_verified(const manifest::Manifest& manifest, const fs::path& content) {
     std::array<char, 512> buffer{};
     const ssize_t size = ::lgetxattr(content.c_str(), kAttribute, buffer.data(), buffer.size());
-    if (size <= 0 || boot_of_machine().empty()) return false;
+    if (size <= 0 || boot_of_machine().empty() || hides_mapped_writes(content)) return false;
     const std::string_view note(buffer.data(), static_cast<std::size_t>(size));
     std::int64_t noted_ns = 0;
     const auto [end, error] = std::from_chars(note.data(), note.data() + note.size(), noted_ns);

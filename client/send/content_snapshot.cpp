@@ -17,11 +17,11 @@
 #include <algorithm>
 #include "client/content/content_watch.hpp"
 #include "client/content/hard_links.hpp"
-#include "client/content/open_writers.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "manifest/open_writers.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -189,7 +189,7 @@ std::unique_ptr<ContentSnapshot> ContentSnapshot::take(const fs::path& content,
             const fs::path same = earlier ? earlier(file) : fs::path();
             if (same.empty() || add_hard_link(same, to) != 0) copy(file.on_disk, to, clone);
         });
-        if (const auto open = files_open_for_writing(walk); !open.empty())
+        if (const auto open = manifest::files_open_for_writing(walk); !open.empty())
             throw Error(ExitCode::kFileSystem, open.front(), "it is open for writing");
         const manifest::Walk after = manifest::walk_content(content, options);
         const auto same = [](const auto& one, const auto& other) {

@@ -12,6 +12,7 @@
 #include "client/send/source_check.hpp"
 #include "manifest/ceiling.hpp"
 #include "manifest/draft.hpp"
+#include "manifest/open_writers.hpp"
 #include "sources/local_source.hpp"
 
 namespace shoal::client {
@@ -22,7 +23,19 @@ manifest::Walk list_source(const PrepareOptions& options) {
         sources::LocalSource(options.create.content).list(manifest::walk_options(options.create), {});
     for (const std::string& warning : std::exchange(walk.warnings, {})) options.warn(warning);
     manifest::check_ceiling(options.create.content.string(), manifest::predict_size(options.create, walk));
+    std::map<std::uint64_t, bool> hides_writes;  // by device
+    for (manifest::WalkedFile& file : walk.files) {
+        if (file.version.empty()) continue;
+        const auto [device, is_new] = hides_writes.try_emplace(file.device);
+        if (is_new) device->second = hides_mapped_writes(file.on_disk);
+        if (device->second) file.version.clear();
+    }
     return walk;
+}
+
+void check_source(manifest::Walk& walk, const PrepareOptions& options) {
+    SourceCheck(options.secrets).run(walk);
+    manifest::refuse_open_files(walk, options.create.allow_open);
 }
 
 /// Lists the files of a snapshot, with the versions of their originals.
@@ -151,7 +164,7 @@ std::uint64_t listed_bytes(const manifest::Walk& walk) {
 
 manifest::Walk list_checked(const PrepareOptions& options) {
     manifest::Walk walk = list_source(options);
-    SourceCheck(options.secrets).run(walk, options.warn);
+    check_source(walk, options);
     return walk;
 }
 
@@ -192,7 +205,7 @@ Prepared prepare_push(PrepareOptions options, const PushPreparation& push) {
     } else {
         if (!push.listed) {
             manifest::mark_cached(create, walk, hashes);
-            SourceCheck(options.secrets).run(walk, options.warn);
+            check_source(walk, options);
             push.on_listed(walk);
         }
         push.record.validate_versions(walk);

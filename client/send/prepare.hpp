@@ -45,7 +45,7 @@ struct Prepared {
 
 std::uint64_t listed_bytes(const manifest::Walk& walk);
 
-/// Lists the source, and refuses secrets in it.
+/// Lists the source, and refuses secrets and files that are open for writing.
 manifest::Walk list_checked(const PrepareOptions& options);
 
 /// Lists, checks and hashes the source. Its manifest has no padding, so the cache serves only while no file

@@ -1,14 +1,11 @@
 #include "client/send/source_check.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
 #include <string_view>
 #include <system_error>
 
-#include "client/content/open_writers.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/secret_text.hpp"
 #include "common/posix/file_io.hpp"
@@ -45,17 +42,10 @@ SourceCheck::SourceCheck(const std::vector<std::filesystem::path>& secret_files)
     }
 }
 
-void SourceCheck::run(manifest::Walk& walk, const std::function<void(const std::string&)>& warn) const {
+void SourceCheck::run(const manifest::Walk& walk) const {
     for_each_index(walk.files.size(), [&](std::size_t at) {
         if (!walk.files[at].cached) refuse_secret(walk.files[at]);
     });
-    const std::vector<std::string> open = files_open_for_writing(walk);
-    if (open.empty()) return;
-    for (manifest::WalkedFile& file : walk.files)
-        if (std::ranges::count(open, file.on_disk) > 0) file.version.clear();
-    warn(fmt::format("{}{} open for writing and may be incomplete: let the writer finish, or use --exclude",
-                     printable(open.front()),
-                     open.size() == 1 ? " is" : fmt::format(" and {} more files are", open.size() - 1)));
 }
 
 void SourceCheck::refuse_secret(const manifest::WalkedFile& file) const {

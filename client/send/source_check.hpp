@@ -1,7 +1,6 @@
 #pragma once
 
 #include <filesystem>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -17,10 +16,9 @@ class SourceCheck {
     explicit SourceCheck(const std::vector<std::filesystem::path>& secret_files);
 
     /// Throws Error (kUsage) if a file is a channel's secret key, or has the bytes of one of the secret
-    /// files. Warns about files that are open for writing, and clears their versions, which a write through a
-    /// mapping need not change.
-    void run(manifest::Walk& walk, const std::function<void(const std::string&)>& warn) const;
-    /// The check for secrets alone.
+    /// files.
+    void run(const manifest::Walk& walk) const;
+    /// The same for one file.
     void refuse_secret(const manifest::WalkedFile& file) const;
 
   private:

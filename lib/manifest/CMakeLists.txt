@@ -12,6 +12,7 @@ add_library(shoal_manifest STATIC
   lint.cpp
   manifest.cpp
   manifest_writer.cpp
+  open_writers.cpp
   parse_files.cpp
   parse_info.cpp
   path_filter.cpp

@@ -39,6 +39,7 @@ struct CreateOptions {
     std::string ssl_ca;  ///< PEM: only peers with a certificate of this authority may have the content
     std::vector<std::string> include;  ///< globs on the path below the root; empty: all
     std::vector<std::string> exclude;
+    std::vector<std::string> allow_open;           ///< globs for refuse_open_files()
     bool hidden = false;                           ///< also files and folders whose name starts with a dot
     Symlinks symlinks = Symlinks::kSkip;           ///< inside the content; `content` itself may be one
     bool executable = false;                       ///< record which files are executable (BEP 47)

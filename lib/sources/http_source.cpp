@@ -27,12 +27,13 @@ HttpSource::HttpSource(const std::string& url, bool seeded)
     : url_(url), seeded_(seeded), max_attempts_(kAttemptsAmongReplicas) {
     const UrlText parts = split_url(url).value_or(UrlText{});
     if (parts.authority.empty())
-        throw Error(ExitCode::kUsage, url, "the URL has no host", "use the form https://host/file");
+        throw Error(ExitCode::kUsage, without_query(url), "the URL has no host",
+                    "use the form https://host/file");
     if (const std::size_t at = parts.authority.rfind('@'); at != std::string::npos) {
         if (!seeded)
             throw Error(ExitCode::kUsage, "the content URL",
                         "contains a user name or password, which the manifest would publish",
-                        "use a public or presigned URL");
+                        "use a public URL, or 'shoal share', which downloads and seeds the file");
         const std::string_view password = parts.authority.substr(0, at);
         password_ = percent_decoded(password).value_or(std::string(password));
         url_ = fmt::format("{}://{}", parts.scheme, parts.rest.substr(at + 1));
@@ -112,6 +113,12 @@ HttpSource::Access HttpSource::probe_with(std::function<void(fetch::HttpRequest&
     if (file.authorize) {
         access.web_seed = {};
         access.warnings.push_back(file.label + " is private, so it is not used as a web seed");
+    } else if (url_.find('?') != std::string::npos) {
+        access.web_seed = {};
+        if (seeded_)
+            access.warnings.push_back(
+                file.label +
+                " is not used as a web seed unless --web-seed names it, because its query may hold a token");
     }
     return access;
 }

@@ -8,6 +8,7 @@
 #include "common/posix/file_io.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/text.hpp"
+#include "sources/remote_file.hpp"
 #include "sources/remote_listing.hpp"
 
 namespace shoal::sources {
@@ -53,7 +54,7 @@ HubLocation parse_hub_url(const std::string& url) {
     rest.remove_prefix(url.starts_with("hf://") ? std::string_view("hf://").size() : url.size());
     if (rest.ends_with('/')) rest.remove_suffix(1);
     if (rest.starts_with("buckets/"))
-        throw Error(ExitCode::kUsage, url, "storage buckets of the hub are not supported",
+        throw Error(ExitCode::kUsage, without_query(url), "storage buckets of the hub are not supported",
                     "download the content with 'hf' first");
     if (has_type(rest)) location.type = take_until(rest, '/');
     location.owner = take_until(rest, '/');
@@ -65,7 +66,7 @@ HubLocation parse_hub_url(const std::string& url) {
     location.path = rest;
     if (!is_hub_name(location.owner) || !is_hub_name(location.repository) ||
         path_problem(location.revision) || (!rest.empty() && path_problem(rest)))
-        throw Error(ExitCode::kUsage, url, "not a valid Hugging Face URL",
+        throw Error(ExitCode::kUsage, without_query(url), "not a valid Hugging Face URL",
                     "use the form hf://[datasets/]ORG/REPO[@REV][/PATH]");
     return location;
 }

@@ -20,8 +20,10 @@
 #include "common/text/hex.hpp"
 #include "manifest/create.hpp"
 #include "manifest/manifest.hpp"
+#include "manifest/open_writers.hpp"
 #include "manifest/options/tree_options.hpp"
 #include "sources/content_source.hpp"
+#include "sources/remote_file.hpp"
 #include "torrentgen/commands/commands.hpp"
 #include "torrentgen/commands/create_each.hpp"
 #include "torrentgen/commands/options.hpp"
@@ -46,10 +48,9 @@ struct CreateOptions {
 };
 
 constexpr const char* kFooter =
-    "By default, dot files, symbolic links, empty directories and executable bits are\n"
-    "skipped with a warning; --whole-tree includes them. Files are sorted, and no\n"
-    "date or host name is recorded, so the same content gives the same manifest on\n"
-    "every machine.\n\n"
+    "A directory is taken whole, with its dot files, symbolic links, empty directories\n"
+    "and executable bits. Files are sorted, and no date or host name is recorded, so\n"
+    "the same content gives the same manifest on every machine.\n\n"
     "Examples:\n"
     "  torrentgen create model.bin -a http://tracker:6969/announce\n"
     "  torrentgen create dataset/ -a http://a/announce,http://b/announce\n"
@@ -111,6 +112,10 @@ manifest::CreatedManifest hash_arriving(manifest::CreateOptions create, sources:
         if (!listing.single_file) throw file_error(create.name, EISDIR);
         const manifest::WalkedFile& file = listing.files.front();
         if (!file.web_seed.empty()) create.web_seeds.insert(create.web_seeds.begin(), file.web_seed);
+        if (create.web_seeds.empty())
+            throw Error(ExitCode::kUsage, "the content URL",
+                        "has a query, which may hold a token that the manifest would publish",
+                        "remove the query, or name the URL that others may use with --web-seed");
         done.bytes_total = file.size;
         source->read(file, 0, file.size, sink, stopped);
     };
@@ -118,6 +123,13 @@ manifest::CreatedManifest hash_arriving(manifest::CreateOptions create, sources:
     auto created = manifest::create_manifest_from_hashes(create, hashed.size, hashed.hashes);
     created.warnings.insert(created.warnings.end(), listing.warnings.begin(), listing.warnings.end());
     return created;
+}
+
+manifest::CreatedManifest hash_local(const manifest::CreateOptions& create,
+                                     const manifest::CreateProgressFunction& progress) {
+    manifest::Walk walk = manifest::walk_content(create.content, manifest::walk_options(create));
+    manifest::refuse_open_files(walk, create.allow_open);
+    return manifest::create_manifest(create, walk, progress);
 }
 
 /// A manifest for each file and folder in PATH.
@@ -145,7 +157,8 @@ void run_create(CreateOptions options) {
         options.create.similar.push_back(similar_hash(torrent));
     const bool from_stdin = options.location == "-";
     if (sources::canonical_location(options.location).starts_with("hf://"))
-        throw Error(ExitCode::kUsage, options.location, "a Hugging Face repository cannot be a web seed",
+        throw Error(ExitCode::kUsage, sources::without_query(options.location),
+                    "a Hugging Face repository cannot be a web seed",
                     "use 'shoal share', which downloads and seeds it");
     const auto source = sources::open_source(options.location, options.s3, false);
     if (!from_stdin) options.create.content = source->path();
@@ -179,7 +192,7 @@ void run_create(CreateOptions options) {
     const auto report = [&](const manifest::CreateProgress& done) { return progress(done); };
     const manifest::CreatedManifest created =
         streamed ? hash_arriving(options.create, from_stdin ? nullptr : source.get(), progress)
-                 : manifest::create_manifest(options.create, report);
+                 : hash_local(options.create, report);
     progress.clear();
     if (!options.json) print_warnings(created.warnings);
     if (options.output == "-") return write_to_stdout(created.bytes);

@@ -10,12 +10,12 @@
 #include <tuple>
 
 #include "client/channels/publish/playlist.hpp"
-#include "client/content/open_writers.hpp"
 #include "common/base/error.hpp"
 #include "common/base/time_of_day.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/percent_encoding.hpp"
 #include "common/text/printable.hpp"
+#include "manifest/open_writers.hpp"
 #include "manifest/path_rules.hpp"
 #include "sources/local_source.hpp"
 
@@ -161,14 +161,14 @@ void SettledFiles::postpone_deletions(Clock::time_point now) {
 }
 
 void SettledFiles::check_writers(Clock::time_point now) {
-    WriterProbe probe;
+    manifest::WriterProbe probe;
     for (auto& [path, entry] : entries_) {
         Version& current = entry.versions.back();
         const bool is_due = current.phase == Phase::kSettling && now >= current.due;
         if (current.state.kind != Kind::kFile || (current.phase != Phase::kOpen && !is_due)) continue;
         const manifest::WalkedFile file = file_at(path, current.state.stamp);
-        const Writers writers = probe.writers_of(file.on_disk);
-        if (writers == Writers::kSome) {
+        const manifest::Writers writers = probe.writers_of(file.on_disk);
+        if (writers == manifest::Writers::kSome) {
             current.phase = Phase::kOpen;
         } else if (is_due) {
             current.phase = Phase::kSettled;
@@ -177,7 +177,7 @@ void SettledFiles::check_writers(Clock::time_point now) {
         } else {
             current = {current.state, Phase::kSettling, now, now + options_.time};
             capture(file, entry);
-            if (writers == Writers::kNone || options_.unseen <= options_.time) continue;
+            if (writers == manifest::Writers::kNone || options_.unseen <= options_.time) continue;
             warn_(
                 printable(root_.string()) +
                 ": cannot see the writers of other users' files or on a network file system, so those files "

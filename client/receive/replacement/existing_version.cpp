@@ -31,7 +31,7 @@ ExistingVersion::ExistingVersion(fs::path root, const manifest::Manifest& manife
     : root_(std::move(root)),
       manifest_(manifest),
       listing_(listing),
-      boot_(boot_of_machine()),
+      boot_(hides_mapped_writes(root_) ? "" : boot_of_machine()),
       right_(listing.size()),
       in_place_(listing.size()),
       missing_bytes_(manifest.total_size) {

@@ -11,10 +11,10 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_copy.hpp"
 #include "client/content/hard_links.hpp"
-#include "client/content/open_writers.hpp"
 #include "client/content/rewritten_files.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "manifest/open_writers.hpp"
 
 namespace shoal::client {
 namespace {
@@ -49,9 +49,9 @@ void take_partial(const fs::path& partial, const fs::path& to) {
                 if (!entry.is_symlink() && entry.is_regular_file())
                     walk.files.emplace_back().on_disk = entry.path();
         constexpr int kMaxWaits = 40;
-        for (int waits = 0; waits < kMaxWaits && !files_open_for_writing(walk).empty(); ++waits)
+        for (int waits = 0; waits < kMaxWaits && !manifest::files_open_for_writing(walk).empty(); ++waits)
             std::this_thread::sleep_for(std::chrono::milliseconds(50));
-        for (const std::string& file : files_open_for_writing(walk)) delete_entry(file);
+        for (const std::string& file : manifest::files_open_for_writing(walk)) delete_entry(file);
         fs::rename(partial, to, error);
     }
     delete_entry(partial);

@@ -1,5 +1,8 @@
 #include "common/posix/file_stamp.hpp"
 
+#include <linux/magic.h>
+#include <sys/vfs.h>
+
 #include "common/posix/file_io.hpp"
 
 namespace shoal {
@@ -25,6 +28,13 @@ std::optional<FileStamp> stamp_of_open_file(int descriptor) {
     struct stat status {};
     if (::fstat(descriptor, &status) != 0) return std::nullopt;
     return FileStamp::of(status);
+}
+
+bool hides_mapped_writes(const std::filesystem::path& path) {
+    struct statfs system {};
+    if (::statfs(path.c_str(), &system) != 0) return false;
+    const auto type = static_cast<std::uint32_t>(system.f_type);
+    return type == TMPFS_MAGIC || type == RAMFS_MAGIC || type == HUGETLBFS_MAGIC;
 }
 
 }  // namespace shoal

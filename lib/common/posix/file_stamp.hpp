@@ -38,4 +38,8 @@ std::optional<FileStamp> stamp_of(const std::filesystem::path& path);
 /// The same with fstat(2).
 std::optional<FileStamp> stamp_of_open_file(int descriptor);
 
+/// Whether the path is on a file system in memory. That has no writeback, so even a mapping that is made
+/// later can write to a file without changing its stamp.
+bool hides_mapped_writes(const std::filesystem::path& path);
+
 }  // namespace shoal

@@ -9,6 +9,7 @@
 
 #include "common/base/digest.hpp"
 #include "manifest/content_walk.hpp"
+#include "manifest/open_writers.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::each {
@@ -114,7 +115,10 @@ class Finder {
             all = fmt::format("{}-{}-{}{}", blob.size, blob.modified, walk.files.front().inode,
                               blob.executable && options_.executable ? "-x" : "");
         }
-        if (newest < now_ - kClockStep) blob.stamp = walk.single_file ? all : sha1_hex(all);
+        const bool may_change_unseen =
+            manifest::refuse_open_files(walk, options_.allow_open) || hides_mapped_writes(blob.path);
+        if (newest < now_ - kClockStep && !may_change_unseen)
+            blob.stamp = walk.single_file ? all : sha1_hex(all);
         if (inspect_) inspect_(std::move(walk));
         return true;
     }

@@ -45,12 +45,11 @@ std::vector<std::string> relative_to_source(std::vector<std::string> patterns,
 
 }  // namespace
 
-void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default) {
-    options.whole_tree_by_default = whole_tree_by_default;
+void add_tree_options(CLI::App& command, TreeOptions& options) {
     const auto add_switch = [&](const std::string& name, TreeOptions::Switch& flags, const std::string& on,
                                 const std::string& off) {
-        command.add_flag("--" + name, flags.on, on + (whole_tree_by_default ? " (default)" : ""));
-        command.add_flag("--no-" + name, flags.off, off + (whole_tree_by_default ? "" : " (default)"));
+        command.add_flag("--" + name, flags.on, on + " (default)");
+        command.add_flag("--no-" + name, flags.off, off);
     };
     command.add_option("--include", options.include, "Include only matching paths; repeatable")
         ->type_name("GLOB")
@@ -66,6 +65,11 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
             "--from-list", options.from_list,
             "Include only the paths listed in FILE; one on each line, relative to PATH; - is standard input")
         ->type_name("FILE");
+    command
+        .add_option("--allow-open", options.allow_open,
+                    "Take matching files even if a program has them open for writing; repeatable")
+        ->type_name("GLOB")
+        ->allow_extra_args(false);
     add_switch("whole-tree", options.whole_tree,
                "Include dot files, symbolic links, empty directories and executable bits",
                "Include only regular files with visible names, unless other options add more");
@@ -80,16 +84,17 @@ void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_b
                           {"follow-outside", Symlinks::kFollowOutside}},
                          "How to handle symbolic links: skip them, follow them, keep them as links (BEP 47), "
                          "or follow only those that point outside PATH",
-                         whole_tree_by_default ? "keep" : "skip");
+                         "keep");
 }
 
 void apply_tree_options(const TreeOptions& options, manifest::CreateOptions& create) {
-    create.whole_tree = options.whole_tree.value_or(options.whole_tree_by_default);
+    create.whole_tree = options.whole_tree.value_or(true);
     create.hidden = options.hidden.value_or(create.whole_tree);
     create.executable = options.executable.value_or(create.whole_tree);
     create.symlinks = options.symlinks.value_or(create.whole_tree ? Symlinks::kKeep : Symlinks::kSkip);
     create.include = relative_to_source(options.include, create.content);
     create.exclude = relative_to_source(options.exclude, create.content);
+    create.allow_open = relative_to_source(options.allow_open, create.content);
     create.warn_unmatched = true;
     if (!options.from_list.empty()) create.only = read_list(options.from_list, create.content);
 }

@@ -12,8 +12,8 @@ class App;
 
 namespace shoal::torrentgen {
 
-/// The options that select what a manifest takes from a directory. `torrentgen create`, `shoal share` and
-/// `shoal publish` have the same ones, and differ only in the default of `whole_tree`.
+/// The options that select what a manifest takes from a directory. `torrentgen create`, `shoal push`, `share`
+/// and `publish` have the same ones.
 struct TreeOptions {
     /// A pair of flags, --NAME and --no-NAME. The second overrides the first.
     struct Switch {
@@ -22,17 +22,17 @@ struct TreeOptions {
         [[nodiscard]] bool value_or(bool fallback) const { return !off && (on || fallback); }
     };
 
-    bool whole_tree_by_default = false;
     Switch whole_tree;
     Switch hidden;
     Switch executable;
     std::optional<manifest::Symlinks> symlinks;
     std::vector<std::string> include;
     std::vector<std::string> exclude;
+    std::vector<std::string> allow_open;
     std::string from_list;
 };
 
-void add_tree_options(CLI::App& command, TreeOptions& options, bool whole_tree_by_default = false);
+void add_tree_options(CLI::App& command, TreeOptions& options);
 
 /// Sets the matching fields of `create`, and reads the file of --from-list. Throws Error (kFileSystem).
 void apply_tree_options(const TreeOptions& options, manifest::CreateOptions& create);

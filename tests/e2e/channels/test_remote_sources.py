@@ -82,10 +82,12 @@ class RemoteSources(ChannelCase):
         (served / "users").write_text("ops:{PLAIN}s3cret\n")
         nginx = Nginx(self.folder, served, f"location /whole {{ max_ranges 0; }} location /private {{ auth_basic x; auth_basic_user_file {served}/users; }}")
         self.addCleanup(nginx.close)
-        for name, user in (("whole", ""), ("private", "ops:s3cret@")):
+        for name, user, query in (("whole", "", ""), ("private", "ops:s3cret@", ""), ("signed", "", "?token=s3cret")):
             (served / name).write_bytes(self.weights)
-            self.content = f"{nginx.url.replace('//', '//' + user)}/{name}"
-            self.assertIn("not used as a web seed", self.output_of(["share"]))
+            self.content = f"{nginx.url.replace('//', '//' + user)}/{name}{query}"
+            said = self.output_of(["share", "--log-level", "debug"])
+            self.assertIn("not used as a web seed", said)
+            self.assertNotIn("s3cret", said)
             self.assertEqual((self.folder / name).read_bytes(), self.weights)
             self.assertNotIn(b"http", (self.folder / f"{name}.torrent").read_bytes())
             self.assertNotIn("s3cret", self.output_of(PUBLISH))

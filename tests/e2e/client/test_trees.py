@@ -106,18 +106,19 @@ class Sending(TreeCase):
         self.start_publisher()
         hashes = set()
         for words in ([], ["--exclude", ".*"], ["--no-executable"], ["--symlinks", "skip"], ["--include", "w*"], ["--no-whole-tree"]):
-            made = json.loads(self.torrentgen("create", source, "--whole-tree", *words, "--json", "--force"))["info_hash_v1"]
+            made = json.loads(self.torrentgen("create", source, *words, "--json", "--force"))["info_hash_v1"]
             self.assertIn(made, self.shoal("share", source, *words, *LOCAL, "--seed-for", "0s", "--force"), words)
             hashes.add(made)
             # publish gives so little content its smallest pieces.
-            made = json.loads(self.torrentgen("create", source, "--whole-tree", *words, "--piece-size", "32KiB", "--json", "--force"))
+            made = json.loads(self.torrentgen("create", source, *words, "--piece-size", "32KiB", "--json", "--force"))
             self.assertIn(made["info_hash_v1"], self.publish_tree(source, *words, "--json"), words)
         self.assertEqual(len(hashes), 6)
 
-    def test_torrentgen_keeps_its_defaults_and_names_what_it_leaves_out(self):
+    def test_torrentgen_names_what_it_is_told_to_leave_out(self):
         whole = make_tree(self.folder / "whole" / "tree", TREE)
         plain = make_tree(self.folder / "plain" / "tree", {"weights": WEIGHTS, "bin/run": b"#!/bin/sh\n", "empty": b""})
-        made, expected = (json.loads(self.torrentgen("create", one, "-a", "http://10.0.0.1:6969/announce", "--json", "--force")) for one in (whole, plain))
+        made, expected = (json.loads(self.torrentgen("create", *words, "-a", "http://10.0.0.1:6969/announce", "--json", "--force"))
+                          for words in ([whole, "--no-whole-tree"], [plain]))
         self.assertEqual(made["info_hash_v1"], expected["info_hash_v1"])
         self.assertEqual(expected["warnings"], [])
         self.assertEqual(made["warnings"], [
@@ -160,18 +161,22 @@ class Sending(TreeCase):
             done = run([program("shoal"), "publish", "camera/latest", ".", "--key", "../camera.key", *LOCAL], cwd=source)
             self.assertTrue(done.stdout.startswith(expected), done.stdout + done.stderr)
 
-    def test_a_file_that_is_open_for_writing_is_named(self):
+    def test_a_file_that_is_open_for_writing_is_refused_unless_it_is_allowed(self):
         source = make_tree(self.folder / "out", {"checkpoint": WEIGHTS})
         self.start_publisher()
         share = [program("shoal"), "share", source, *LOCAL, "--seed-for", "0s"]
         # Without this capability the kernel grants no lease on another user's file, as on a network file system.
         os.chown(source / "checkpoint", 65534, 65534)
         without_leases = [tool("setpriv"), "--bounding-set", "-lease"]
+        create = [program("torrentgen"), "create", source, "--force"]
+        publish = [program("shoal"), "publish", "camera/latest", source, "--key", "camera.key"]
         with open(source / "checkpoint", "ab"):
-            said = [self.publish_tree(source), run(share, cwd=self.folder).stderr, run([*share, "--each"], cwd=self.folder).stderr]
-            said.append(run([*without_leases, *share], cwd=self.folder).stderr)
-        for text in said:
-            self.assertIn("out/checkpoint is open for writing", text)
+            for command in (publish, share, [*share, "--each"], [*without_leases, *share], create, [*create, "--each", "-o", "manifests"]):
+                done = run(command, cwd=self.folder)
+                self.assertEqual(done.returncode, 5, done.stderr)
+                self.assertRegex(done.stderr, rf"out/checkpoint: is open for writing by \S+ \(process {os.getpid()}\)")
+                self.assertEqual(run([*command, "--allow-open", "*.log"], cwd=self.folder).returncode, 5)
+                self.assertEqual(run([*command, "--allow-open", "check*"], cwd=self.folder).returncode, 0)
         with open(source / "checkpoint", "rb"):
             self.assertNotIn("open for writing", self.publish_tree(source))
 

@@ -1,6 +1,5 @@
 """Sources on network file systems, on disks that vanish or stall, and in memory. FUSE takes the place of NFS."""
 
-import mmap
 import os
 import signal
 
@@ -8,6 +7,7 @@ from client_support import MIB, random_file, tree
 from push_site import require_same, snapshot
 from push_support import LauncherCase, by_host, events
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.sick import change_bit
 from shoal_testing.tools import tool
 
 
@@ -68,14 +68,17 @@ class SharedFileSystem(StorageCase):
 class ChangingSource(StorageCase):
     def change_unseen(self):
         """Pushes a source to the host `old`, and changes one bit but no time. Returns the file and its earlier bytes."""
-        self.source = self.mount_disk(self.folder / "memory") / "model"
+        # An overlay conceals that its files are in memory, so their hashes are cached, and the write resembles damage to a disk.
+        memory = self.mount_disk(self.folder / "memory")
+        for name in ("lower", "upper", "work"):
+            (memory / name).mkdir()
+        layers = f"lowerdir={memory}/lower,upperdir={memory}/upper,workdir={memory}/work"
+        self.source = self.mount(self.folder / "overlay", "-t", "overlay", "-o", layers, "overlay") / "model"
         vectors = random_file(self.source / "vectors", 8 * MIB)
         wait_until(lambda: self.push("old") and any(len(file.read_bytes()) > 1000 for file in self.folder.glob("cache/shoal/hashes/*")),
                    "the hashes are cached")
-        before, earlier = vectors.stat(), vectors.read_bytes()
-        with open(vectors, "r+b") as file, mmap.mmap(file.fileno(), 0) as mapping:
-            mapping[100] ^= 1
-        self.assertEqual(vectors.stat().st_ctime_ns, before.st_ctime_ns)
+        earlier = vectors.read_bytes()
+        change_bit(vectors)
         return vectors, earlier
 
     def assert_refused(self, hosts, file, earlier):
@@ -102,8 +105,19 @@ class ChangingSource(StorageCase):
     def test_a_file_that_is_open_for_writing_replaces_all_copies(self):
         vectors, _ = self.change_unseen()
         with open(vectors, "r+b"):
-            self.push("old,new")
+            self.push("old,new", "--allow-open", "vectors")
         self.assert_delivered(self.out("old"))
+
+    def test_a_write_through_a_mapping_on_tmpfs_is_noticed_at_both_ends(self):
+        vectors = random_file(self.mount_disk(self.folder / "memory") / "model" / "vectors", 8 * MIB)
+        disk = self.mount_disk(self.out("a"))
+        for self.source, copy in ((vectors.parent, disk / "model" / "vectors"), (vectors, disk / "vectors")):
+            self.push("a")
+            for changed in (vectors, copy):
+                self.push("a")  # the times are old enough for a cache by now
+                change_bit(changed)
+                self.push("a")
+                self.assertTrue(copy.read_bytes() == vectors.read_bytes(), changed)
 
     def test_wrong_cached_hashes_are_replaced_only_with_checksum(self):
         self.assert_refused("old,new", *self.change_unseen())

@@ -87,7 +87,9 @@ class Update(LauncherCase):
             path.write_bytes(b"%7d" % number * (number % 100))
             path.chmod((0o644, 0o600, 0o755)[number % 3])
         with open(self.source / "part4" / "2499", "ab"):
-            self.assertIn("part4/2499 is open for writing", self.push("a").stderr)
+            self.assertIn("part4/2499: is open for writing", self.push("a", code=5).stderr)
+        self.assertFalse(self.model.exists())
+        self.push("a")
         self.assert_same()
         self.assertEqual(by_host(self.push("a", "--json"), "host_done", "outcome"), {"a": "unchanged"})
         edit_keeping_time(self.source / "part1" / "1001")

@@ -94,6 +94,17 @@ class WebServers(OriginTest):
         for form in ("hybrid", "v2"):
             self.assertEqual(self.shown(self.create(url, "--format", form))["size"], content.stat().st_size)
 
+    def test_a_query_enters_a_manifest_only_on_request(self):
+        (served := self.folder / "served").mkdir()
+        content = large_file(served / "model", MIB)
+        nginx = self.serve(Nginx(self.folder, served))
+        url = nginx.url + "/model?private_token=s3cret"
+        self.assertIn("--web-seed", self.create(url, expect=2))
+        for source, code in ((url, 2), (url.replace("model", "missing"), 1), ("http:///model?s3cret", 2), ("http://127.0.0.1:1/model?s3cret", 4)):
+            self.assertNotIn("s3cret", self.create(source, expect=code))
+        for web_seed in (url, "http://mirror/model"):
+            self.assertEqual(self.create(url, "--web-seed", web_seed).read_bytes(), self.reference(content, web_seed))
+
     def test_what_cannot_be_a_web_seed(self):
         server = self.serve(OddServer(bytes(3 * MIB)))
         for kind, code, expected in (

@@ -110,22 +110,31 @@ class Create(TorrentgenCase):
             plan = json.loads(self.out("create", "tree", "--dry-run", "--json", *options))
             return [file["path"] for file in plan["files"]]
 
-        self.assertEqual(taken(), ["a/deep/c.bin", "a/x.o", "a.txt", "b.bin", "empty", "日本 ü.txt"])
+        self.assertEqual(taken("--no-hidden"), ["a/deep/c.bin", "a/x.o", "a.txt", "b.bin", "empty", "日本 ü.txt"])
         self.assertEqual(taken("--include", "*.txt"), ["a.txt", "日本 ü.txt"])
-        self.assertEqual(taken("--exclude", "*.o", "--exclude", "deep"), ["a.txt", "b.bin", "empty", "日本 ü.txt"])
+        self.assertEqual(taken("--exclude", "*.o", "--exclude", "deep"), [".hidden", "a.txt", "b.bin", "empty", "日本 ü.txt"])
         self.assertEqual(taken("--include", "a/*", "--exclude", "a/x.o"), ["a/deep/c.bin"])
-        self.assertIn(".hidden", taken("--hidden"))
+        self.assertIn(".hidden", taken())
         self.assertEqual(self.names(), ["tree"], "--dry-run writes nothing")
 
     def test_symbolic_links(self):
         self.write("tree/file", b"1")
         (self.folder / "tree/link").symlink_to("file")
-        self.assertIn("link: symbolic link left out", self.err("create", "tree"))
+        self.assertIn("link: symbolic link left out", self.err("create", "tree", "--symlinks", "skip"))
         followed = json.loads(self.out("create", "tree", "--symlinks", "follow", "-o", "2", "--json"))
         self.assertEqual(followed["files"], 2)
-        self.out("create", "tree", "--symlinks", "keep", "-o", "3")
+        self.out("create", "tree", "-o", "3")
         files = json.loads(self.out("show", "3", "--json"))["files"]
         self.assertEqual(files[1], {"path": "link", "size": 0, "symlink": "file"})
+
+    def test_linked_weights_are_taken_or_refused(self):
+        blob = self.write("models--org--m/blobs/0a1b", b"weights")
+        for directory in ("models--org--m/snapshots/5fa1", "other"):
+            self.write(f"{directory}/config.json", b"{}")
+        (self.folder / "models--org--m/snapshots/5fa1/model.safetensors").symlink_to("../../blobs/0a1b")
+        self.assertEqual(json.loads(self.out("create", "models--org--m/snapshots/5fa1", "--json"))["size"], 9)
+        (self.folder / "other/model.safetensors").symlink_to(blob)
+        self.assertIn("other/model.safetensors: the link points outside", self.err("create", "other", code=5))
 
     def test_usage_errors(self):
         self.write("f", b"content")

@@ -1,23 +1,27 @@
-#include "client/content/open_writers.hpp"
+#include "manifest/open_writers.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <fstream>
 #include <set>
 
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/for_each_index.hpp"
 #include "common/posix/list_directory.hpp"
+#include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 
-namespace shoal::client {
+namespace shoal::manifest {
 namespace {
 
-namespace fs = std::filesystem;
-using FileIdentities = std::set<std::pair<dev_t, ino_t>>;
+using WrittenFiles = std::map<std::pair<dev_t, ino_t>, std::string>;
 
 /// The kernel refuses a read lease while a file is open for writing. Returns nothing if it does not answer
 /// that question: only the owner and root may ask, and network file systems refuse leases for their own
@@ -36,8 +40,8 @@ std::optional<bool> lease_is_refused(int file) {
     return true;
 }
 
-FileIdentities files_written_by_processes() {
-    FileIdentities files;
+WrittenFiles files_written_by_processes() {
+    WrittenFiles files;
     for (const std::string& process : names_in("/proc")) {
         const std::string directory = "/proc/" + process + "/fd/";
         for (const std::string& descriptor : names_in(directory)) {
@@ -45,10 +49,21 @@ FileIdentities files_written_by_processes() {
             // The mode of the link tells how the file was opened.
             struct stat status {};
             const bool writes = ::lstat(link.c_str(), &status) == 0 && (status.st_mode & S_IWUSR) != 0;
-            if (writes && ::stat(link.c_str(), &status) == 0) files.emplace(status.st_dev, status.st_ino);
+            if (writes && ::stat(link.c_str(), &status) == 0)
+                files.try_emplace({status.st_dev, status.st_ino}, process);
         }
     }
     return files;
+}
+
+/// " by python3 (process 12)", or nothing if this user cannot see the writer.
+std::string by_writer(const WalkedFile& file) {
+    const WrittenFiles written = files_written_by_processes();
+    const auto found = written.find({file.device, file.inode});
+    if (found == written.end()) return {};
+    std::string name;
+    std::getline(std::ifstream("/proc/" + found->second + "/comm"), name);
+    return fmt::format(" by {} (process {})", name, found->second);
 }
 
 }  // namespace
@@ -62,13 +77,13 @@ Writers WriterProbe::writers_of(const std::string& path) {
     return written_->contains({status.st_dev, status.st_ino}) ? Writers::kSome : Writers::kUnknown;
 }
 
-std::vector<std::string> files_open_for_writing(const manifest::Walk& walk) {
+std::vector<std::string> files_open_for_writing(const Walk& walk) {
     // A cached file had no writer when it was hashed, and is unchanged. Many small ones take long to ask
     // about.
     constexpr std::uint64_t kSmallFile = 1 << 20;
     std::vector<std::uint8_t> suspect(walk.files.size());
     for_each_index(walk.files.size(), [&](std::size_t at) {
-        const manifest::WalkedFile& one = walk.files[at];
+        const WalkedFile& one = walk.files[at];
         if (!one.symlink.empty() || (one.cached && one.size < kSmallFile)) return;
         const FileDescriptor file(::open(one.on_disk.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
         suspect[at] = file.get() >= 0 && lease_is_refused(file.get()).value_or(true);
@@ -81,4 +96,24 @@ std::vector<std::string> files_open_for_writing(const manifest::Walk& walk) {
     return open;
 }
 
-}  // namespace shoal::client
+bool refuse_open_files(Walk& walk, const std::vector<std::string>& allowed) {
+    const std::vector<std::string> paths = files_open_for_writing(walk);
+    const std::set<std::string> open(paths.begin(), paths.end());
+    std::vector<const WalkedFile*> refused;
+    for (WalkedFile& file : walk.files) {
+        if (!open.contains(file.on_disk)) continue;
+        file.version.clear();
+        if (std::ranges::none_of(allowed,
+                                 [&](const std::string& glob) { return glob_matches(glob, file.path); }))
+            refused.push_back(&file);
+    }
+    if (refused.empty()) return !open.empty();
+    throw Error(
+        ExitCode::kFileSystem, printable(refused.front()->on_disk),
+        fmt::format(
+            "is open for writing{}, so it may be incomplete{}", by_writer(*refused.front()),
+            refused.size() == 1 ? "" : fmt::format(" ({} are open)", count_of(refused.size(), "file"))),
+        "let the writer finish, leave it out with --exclude, or take it as it is with --allow-open");
+}
+
+}  // namespace shoal::manifest

@@ -2,15 +2,15 @@
 
 #include <sys/types.h>
 
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "manifest/content_walk.hpp"
 
-namespace shoal::client {
+namespace shoal::manifest {
 
 enum class Writers { kNone, kSome, kUnknown };
 
@@ -22,10 +22,15 @@ class WriterProbe {
     Writers writers_of(const std::string& path);
 
   private:
-    std::optional<std::set<std::pair<dev_t, ino_t>>> written_;
+    std::optional<std::map<std::pair<dev_t, ino_t>, std::string>> written_;  ///< by which process id
 };
 
 /// Returns the files of a walk that are known to be open for writing.
-std::vector<std::string> files_open_for_writing(const manifest::Walk& walk);
+std::vector<std::string> files_open_for_writing(const Walk& walk);
 
-}  // namespace shoal::client
+/// Throws Error (kFileSystem) if a file is open for writing, unless it matches one of the `allowed` patterns.
+/// Those files lose their versions, which a write through a mapping need not change. Returns whether there
+/// are any.
+bool refuse_open_files(Walk& walk, const std::vector<std::string>& allowed);
+
+}  // namespace shoal::manifest
