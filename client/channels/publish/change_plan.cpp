@@ -155,14 +155,12 @@ Error not_kept(const ChannelState& state, const std::string& what) {
 /// trackers have lost what would show that.
 bool has_returned(const ChannelState& state) {
     const channel::Head& head = current_head(state);
-    if (is_recorded(state)) {
-        const Change last = last_change(state);
-        return last.state == Change::State::kUndone || last.action == Change::Action::kRollback;
-    }
-    // Only the head that publishes a release can have its number as the sequence.
-    if (head.staged() || head.sequence == head.release) return false;
-    if (state.history.last && state.history.last->number > head.release) return true;
-    if (!state.history.records_changes) return false;
+    const CurrentHead& current = state.current.value();
+    // Only the head that publishes a release has its number as the sequence, or is stored here with it.
+    if (head.sequence == head.release || (!current.at_trackers && current.said.release)) return false;
+    const Change last = last_change(state);
+    if (last.state == Change::State::kUndone || last.action == Change::Action::kRollback) return true;
+    if (is_recorded(state) || head.staged() || !state.history.records_changes) return false;
     throw Error(ExitCode::kUsage, fmt::format("release {}", head.release),
                 "the trackers do not know how it became the current one, so a rollback may have led to it",
                 "name the target with --release; 'shoal channel status' lists the releases");

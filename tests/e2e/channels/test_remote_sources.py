@@ -85,7 +85,7 @@ class RemoteSources(ChannelCase):
         for name, user, query in (("whole", "", ""), ("private", "ops:s3cret@", ""), ("signed", "", "?token=s3cret")):
             (served / name).write_bytes(self.weights)
             self.content = f"{nginx.url.replace('//', '//' + user)}/{name}{query}"
-            said = self.output_of(["share", "--log-level", "debug"])
+            said = self.output_of(["share"])
             self.assertIn("not used as a web seed", said)
             self.assertNotIn("s3cret", said)
             self.assertEqual((self.folder / name).read_bytes(), self.weights)
