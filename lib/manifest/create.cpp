@@ -90,6 +90,10 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
     const bool flat =
         !plan.single_file && walk.files.size() == 1 && walk.files[0].path.find('/') == std::string::npos;
     if (plan.format == Format::kV2 && flat) {
+        if (!plan.tree_entries.empty())
+            throw Error(ExitCode::kUsage, plan.name,
+                        "v2 cannot describe one file together with empty directories or links",
+                        "use 'torrentgen create --format hybrid', or --no-whole-tree");
         plan.warnings.push_back(
             "v2 cannot distinguish a directory with one file from that file, so only the file will arrive");
     }

@@ -106,6 +106,8 @@ TEST_F(Prepare, UsesNoHashesOfAnotherPieceSizeOrOfAnOpenFile) {
     create.piece_size = 1u << 19;
     EXPECT_EQ(bytes_hashed(), 2 * kFile);
     const std::ofstream writer(create.content / "a", std::ios::app);
+    EXPECT_THROW(static_cast<void>(bytes_hashed()), Error);
+    create.allow_open = {"a"};
     EXPECT_EQ(bytes_hashed(), kFile);
 }
 

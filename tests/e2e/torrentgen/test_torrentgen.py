@@ -136,6 +136,11 @@ class Create(TorrentgenCase):
         (self.folder / "other/model.safetensors").symlink_to(blob)
         self.assertIn("other/model.safetensors: the link points outside", self.err("create", "other", code=5))
 
+    def test_v2_refuses_one_file_with_an_empty_directory(self):
+        (self.write("one/file", b"1").parent / "void").mkdir()
+        self.assertIn("--format hybrid", self.err("create", "one", "--format", "v2", code=2))
+        self.out("create", "one", "--format", "hybrid")
+
     def test_usage_errors(self):
         self.write("f", b"content")
         self.assertIn("use 4880KiB or 4896KiB", self.err("create", "f", "-p", "5MB", code=2))
