@@ -175,7 +175,7 @@ void setup_publish(CLI::App& app) {
         .add_option("PATH", options.create.content,
                     "The file, directory or URL to publish; a URL begins with hf://, s3:// or https://")
         ->required();
-    add_tree_options(command, options.tree, true);
+    add_tree_options(command, options.tree);
     add_value(command, "--note", options.note, "TEXT", "One-line description of the release");
     command.add_flag("--staged", options.staged,
                      "Let followers download it without switching; 'shoal rollout' switches them");
@@ -183,11 +183,16 @@ void setup_publish(CLI::App& app) {
                      "Seed from this process even if a local daemon is running");
     add_duration(command, "--seed-for", options.seeding.seed_for,
                  "Seed from this process for this long; by default the local daemon seeds, or without one "
-                 "this process does, and waits as with --wait");
+                 "this process does until the hosts run the release");
     add_wait_options(command, options.limits, &options.wait);
+    command.get_option("--wait")->description(
+        "Wait for the hosts even with --seed-for, or if none follows the channel yet; --stop-at, "
+        "--max-unavailable and --deadline imply this");
+    command.add_flag("--no-wait", options.no_wait,
+                     "Do not wait until the hosts run the release, which the local daemon must then serve");
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
-        ->excludes("--from-list");
+        ->excludes("--from-list", "--allow-open");
     add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
         ->needs("--watch");
@@ -203,7 +208,7 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--wait", "--json"});
+    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--no-wait", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");
