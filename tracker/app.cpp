@@ -188,7 +188,6 @@ int run_app(int argc, char** argv) {
         config.database = (std::filesystem::path(state) / "swarms.db").string();
     return run_cli(argc, argv, "shoal-tracker", "A small BitTorrent tracker with persistent swarms",
                    [&config](CLI::App& app) {
-                       app.allow_config_extras(CLI::config_extras_mode::error);
                        add_serving(app, config);
                        add_access(app, config);
                        add_answers(app, config);

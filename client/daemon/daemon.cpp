@@ -24,6 +24,7 @@
 #include "client/hooks/hook_runner.hpp"
 #include "client/metainfo/torrent_source.hpp"
 #include "client/mirror/mirror.hpp"
+#include "client/swarm/network_options.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -299,7 +300,10 @@ class Daemon::Parts {
             options_.done_hook = fresh.done_hook;
             options_.error_hook = fresh.error_hook;
             options_.hook_time_limit = fresh.hook_time_limit;
-            log::info("configuration reloaded");
+            if (client::network_options(fresh.profile) == client::network_options(options_.profile))
+                log::info("configuration reloaded");
+            else
+                log::error("configuration reloaded in part: the changed network options need a restart");
         } catch (const std::exception& error) {
             log::error("reload failed; keeping the previous configuration", {{"why", error.what()}});
         }

@@ -105,10 +105,7 @@ bool HostSetup::has_fleet_file() const {
     // Nobody could restore the file of an operator.
     const bool is_original = fs::exists(OperatorFiles(fleet_path_).directory);
     if (request_.force && !is_original) return true;
-    const fleet::FleetFile present = fleet::read_fleet_file(fleet_path_);
-    if (present.operator_token_sha256 == fleet_.file().operator_token_sha256 ||
-        have_common_element(present.secrets, fleet_.file().secrets))
-        return true;
+    if (fleet_.has_mark(fleet::Fleet(fleet::read_fleet_file(fleet_path_), 0).mark())) return true;
     throw Error(ExitCode::kRefused, fleet_path_.string(), "belongs to another fleet",
                 request_.leave || is_original ? "leave this host out" : "add --force to replace it");
 }

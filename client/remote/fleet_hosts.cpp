@@ -107,7 +107,7 @@ void keep_sites(Hosts& hosts, const std::vector<std::string>& sites) {
         throw Error(ExitCode::kNoPeer, "--site " + site, "no host belongs to this site",
                     meant ? fmt::format("did you mean '{}'?", *meant)
                     : names.empty()
-                        ? "define sites with 'shoal-tracker --site', or after each address in the hosts file"
+                        ? "define sites with 'shoal-tracker --site', or with zone=NAME in the host file"
                         : fmt::format("the sites are {}", fmt::join(names, ", ")));
     }
     std::erase_if(hosts, [&](const RpcAddress& host) {

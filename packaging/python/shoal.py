@@ -524,7 +524,7 @@ class Tracker:
     """A client of shoal-tracker's API. Its methods return the JSON that docs/openapi.yaml describes.
 
     address: HOST or HOST:PORT (default port 6969), or a URL
-    token: the tracker's --admin-token, which is needed to register and unregister torrents
+    token: the tracker's admin token, which is needed on another machine, and to register and unregister torrents
     """
 
     def __init__(self, address: str, *, token: str = "", timeout: float = 30) -> None:

@@ -51,33 +51,19 @@ class LostTracker(FleetCase):
     def test_a_rejected_release_is_no_way_back(self):
         self.play_in_turn("publish v2-all-check operator nowait", "lose-tracker; stage v3", "rollback ci nowait")
 
-    def test_hosts_ignore_a_number_that_is_used_again_while_the_tracker_is_down(self):
-        self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait", "expect v3", "publish v4", "expect v4")
-
-    def test_repeated_jobs_do_not_send_that_number_to_the_tracker_later(self):
-        self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait; publish v4; pause 3", "expect v3",
-                          "publish v4", "expect v4")
-
-    def test_the_numbers_continue_above_a_release_that_was_withdrawn_before_the_tracker_had_it(self):
-        self.play_in_turn("canary v2 10%,50%,100% operator", "publish v3 ci", "stop origin TERM",
-                          "stop tracker TERM; canary v4 50%,100% operator nowait; wait; heal; rollback operator",
-                          "publish v5 ci", "publish v6 ci", "expect v6")
+    def test_nothing_is_published_while_the_tracker_is_down(self):
+        self.play_in_turn("publish v2", "publish v3 ci", "stop tracker TERM; publish v4 operator nowait; wait; publish v4; wait", "expect v3",
+                          "publish v5 ci", "expect v5", "publish v4", "expect v4")
 
     def test_a_release_that_reached_no_tracker_does_not_undo_a_later_rollback(self):
         self.play_in_turn("canary v2 50%,100% operator", "renew operator", "stop origin TERM", "stop tracker TERM; stage v3; wait", "rollback ci",
                           "expect v1", "stage v4", "expect v1")
 
-    def test_a_renewal_is_refused_only_until_another_head_follows_that_release(self):
+    def test_that_release_does_not_prevent_a_renewal(self):
         self.play_in_turn("canary v2 50%,100% operator", "stop tracker TERM; stage v3; wait", "renew operator", "expire", "renew ci", "expire")
 
-    def test_another_machine_may_use_the_number_of_that_release(self):
-        self.play_in_turn("publish v2", "stop tracker TERM; publish v3 operator nowait; wait", "publish v4 ci", "expect v4", "publish v3", "expect v3")
-
-    def test_a_waiting_job_sends_its_release_when_the_tracker_is_back(self):
-        self.play_in_turn("publish v2", "stop tracker TERM; publish v3; pause 3", "expect v3")
-
-    def test_that_job_still_undoes_a_rejected_release(self):
-        self.play_in_turn("publish v2", "stop tracker TERM; publish v3-node1-check; pause 3", "expect v2")
+    def test_a_rollback_that_the_tracker_has_forgotten_is_not_repeated(self):
+        self.play_in_turn("publish v2 ci", "publish v3 ci", "stop node2; rollback ci deadline; wait", "lose-tracker; repeat rollback; wait", "expect v2")
 
 
 class WayBack(FleetCase):
@@ -89,7 +75,7 @@ class WayBack(FleetCase):
 
     def test_a_repeated_rollback_goes_no_further(self):
         self.play_in_turn("publish v2 ci", "publish v3 ci", "stop node2; rollback ci deadline; wait; heal; rollback ci", "expect v2",
-                          "rollback ci", "expect v1")
+                          "rollback ci", "expect v2")
 
 
 class UnfinishedJobs(FleetCase):
@@ -120,6 +106,12 @@ class Hosts(FleetCase):
     @without_vptr_checks()
     def test_a_release_is_repaired_although_its_check_has_failed(self):
         self.play_in_turn("publish v2 ci", "publish v3 ci", "limit-descriptors node1; delete node1 releases large; pause 3")
+
+    def test_a_power_cut_takes_nothing_that_was_called_verified(self):
+        self.play_in_turn("push node1 c1", "push node1 c2; get node1 c3; add node1 c4; publish v2 ci; wait; cut-power node1")
+
+    def test_another_user_of_a_host_changes_nothing(self):
+        self.play_in_turn("meddle node1", "expect v1")
 
     def test_a_power_cut_does_not_bring_back_a_deleted_release(self):
         # The pause lets the hosts delete the first release, which they keep for ten seconds.

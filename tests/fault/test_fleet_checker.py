@@ -5,6 +5,7 @@ import types
 from fleet_run import checker
 from fleet_run.generator import generate
 from fleet_run.history import History
+from fleet_run.machine import PUSHED
 from fleet_run.script import Script, shorten
 from shoal_testing.case import ProgramTest
 
@@ -28,6 +29,18 @@ class Checks(ProgramTest):
         checker.check_user_files(machine)
         self.write("model/.shoal-0123/content", "")
         self.assertEqual(checker.leftovers(machine, ["/model"]), ["node1 still has /model/.shoal-0123"])
+
+    def test_versions_after_a_power_cut(self):
+        machine = types.SimpleNamespace(name="node1", path=lambda path: self.folder / path[1:], damaged=set(), deleted_from=set(),
+                                        delivered={f"{PUSHED}/model"})
+        check = (checker.check_whole_versions, machine, lambda name: {"version": name.encode(), "weights": name.encode()})
+        self.assert_violates(checker.TRUTH, *check)
+        self.write(f"{PUSHED[1:]}/model/version", "new")
+        for weights in ("old", bytes(3)):
+            self.write(f"{PUSHED[1:]}/model/weights", weights)
+            self.assert_violates(checker.NO_LOSS, *check)
+        self.write(f"{PUSHED[1:]}/model/weights", "new")
+        check[0](*check[1:])
 
     def test_processes(self):
         self.assert_violates(checker.TRUTH, checker.check_exit, "get", -11, "", True)

@@ -46,20 +46,21 @@ Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& 
       vitals_(std::move(vitals)),
       persist_(std::move(persist)),
       registry_(swarms, access, channels.table),
-      channels_(channels, {[this](const http::Request& request, Role needed, http::Response& response) {
-                               return allows(request, needed, response);
-                           },
-                           [this] { return persist_(); }, now_,
-                           [this](const channel::Release& release) { registry_.add(release, now_()); },
-                           [this](const http::Request& request) {
-                               return access_.lacks_newest_secret(
-                                   fleet::parse_authorization(request.header("Authorization")).token);
-                           },
-                           [this](const http::Request& request, Role needed) {
-                               // In a fleet, the gate has checked the token.
-                               return access_.is_closed() || role_of(request) >= needed ||
-                                      is_local_caller(request);
-                           }}) {}
+      channels_(channels,
+                {[this](const http::Request& request, Role needed, http::Response& response) {
+                     return allows(request, needed, response);
+                 },
+                 [this] { return persist_(); }, now_,
+                 [this](const channel::Release& release) { registry_.add(release, now_()); },
+                 [this](const http::Request& request) {
+                     return access_.lacks_newest_secret(
+                         fleet::parse_authorization(request.header("Authorization")).token);
+                 },
+                 [this](const http::Request& request, Role needed) {
+                     // In a fleet, the gate has checked the token.
+                     return access_.is_closed() || role_of(request) >= needed ||
+                            (is_local_caller(request) && (needed == Role::kRead || is_own_user(request)));
+                 }}) {}
 
 bool Api::owns(std::string_view path) {
     return path == "/api" || path.starts_with("/api/");

@@ -1,11 +1,14 @@
 #include "tracker/web/credentials.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 
 #include "channel/root.hpp"
 #include "common/fleet/fleet.hpp"
 #include "common/net/interface_addresses.hpp"
+#include "common/net/socket_user.hpp"
 #include "common/posix/machine_name.hpp"
 #include "common/text/text.hpp"
 
@@ -26,11 +29,18 @@ bool is_local_caller(const http::Request& request) {
     constexpr std::array kSentForOthers{
         "Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP",
         "Via",       "Origin"};
+    // By default, nginx adds no header, but speaks HTTP/1.0.
+    if (request.version == 10 && !request.header("Host").empty()) return false;
     const IpAddress& sender = request.remote.address;
     return std::ranges::all_of(kSentForOthers,
                                [&](const char* name) { return request.header(name).empty(); }) &&
            names_this_machine(request.header("Host")) &&
            (sender.is_loopback() || source_address_for(sender) == sender);
+}
+
+bool is_own_user(const http::Request& request) {
+    const auto user = client_user(request.socket);
+    return user && (user->id == 0 || user->id == ::geteuid());
 }
 
 bool has_access_keys(const http::Request& request) {

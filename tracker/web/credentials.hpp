@@ -10,6 +10,9 @@ namespace shoal::tracker {
 /// a foreign web page. A proxy that adds no header and passes on no name cannot be recognised.
 bool is_local_caller(const http::Request& request);
 
+/// Whether the kernel says that root or the tracker's user has sent it. It cannot tell with TLS.
+bool is_own_user(const http::Request& request);
+
 /// Whether the request has an access key, valid or not.
 bool has_access_keys(const http::Request& request);
 /// Whether it has that of one of the channel's roots.

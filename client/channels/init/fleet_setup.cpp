@@ -1,13 +1,11 @@
 #include "client/channels/init/fleet_setup.hpp"
 
 #include <fmt/format.h>
-#include <grp.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <functional>
 
@@ -17,6 +15,7 @@
 #include "common/base/error.hpp"
 #include "common/fleet/fleet.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/local_user.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client {
@@ -33,12 +32,7 @@ constexpr unsigned kFileOfServices = 0640;
 
 /// Whether the packaged services read the fleet file through this group.
 bool is_group_of_services(gid_t id) {
-    constexpr std::size_t kMaxEntryBytes = 16 << 10;
-    std::array<char, kMaxEntryBytes> buffer{};
-    group entry{};
-    group* found = nullptr;
-    ::getgrnam_r("shoal-fleet", &entry, buffer.data(), buffer.size(), &found);
-    return found != nullptr && found->gr_gid == id;
+    return find_group("shoal-fleet") == id;
 }
 
 /// Returns the SHA-256 of the new token.

@@ -54,7 +54,7 @@ bool ChannelUpkeep::register_again() {
     const std::string file = publisher_->files().channel.string();
     const channel::Root& root = publisher_->root();
     const auto lacks = [&](const std::string& url) {
-        return ChannelTracker(url, channel_.fleet).root(root.name).empty();
+        return ChannelTracker(url, channel_.fleet, root).root(root.name).empty();
     };
     if (channel_.token.empty() || !std::filesystem::exists(file) ||
         std::ranges::none_of(publisher_->trackers().announce_urls(), lacks))

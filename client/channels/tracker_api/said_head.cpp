@@ -16,13 +16,11 @@ std::string write_said(const SaidHead& said) {
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
-    if (said.unsent_after) out.entry("format", kUnsentFormat);
     out.entry("head", channel::write_head(said.head));
     if (said.release) {
         out.entry("release", said.release->bytes);
         out.entry("signature", channel::write_signature(said.release->signature));
     }
-    if (said.unsent_after) out.entry("unsent_after", *said.unsent_after);
     out.end();
     return bytes;
 }

@@ -14,7 +14,7 @@ namespace shoal::client {
 struct SaidHead {
     channel::SignedHead head;
     std::optional<channel::SignedRelease> release;  ///< none: the head names one that was there before
-    /// Only for a release that reached no tracker: the sequence of the last head that was known to have.
+    /// Only read, for a release of 0.6.0 that reached no tracker: the sequence of the last head that did.
     std::optional<std::int64_t> unsent_after{};
 };
 

@@ -28,7 +28,8 @@ struct Request {
     std::string_view body;
     Endpoint remote;  ///< who sent it; a proxy's headers are not looked at
     bool tls = false;
-    int socket = -1;  ///< of the connection, for client_user(); -1 with TLS
+    int version = 11;  ///< of HTTP: 10 or 11
+    int socket = -1;   ///< of the connection, for client_user(); -1 with TLS
 
     /// The first header of that name in any letter case; empty where there is none.
     [[nodiscard]] std::string_view header(std::string_view name) const;

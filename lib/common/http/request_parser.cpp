@@ -53,6 +53,7 @@ Request RequestStorage::view() {
     }
     request.headers = headers;
     request.body = body;
+    request.version = version;
     request.socket = socket;
     return request;
 }

@@ -62,6 +62,14 @@ class Downloads(PrivateCase):
         self.get(self.share(self.app / "public", "--chmod", "go-rwx"))
         self.assertEqual(modes(self.got), {"public": 0o600})
 
+    def test_v2_takes_a_directory_with_one_file_for_that_file(self):
+        (self.folder / "one").mkdir()
+        weights = (self.app / ".env").rename(self.folder / "one/weights")
+        self.torrentgen("create", "one", "--format", "v2", "-a", self.announce)
+        self.start_program("shoal", "seed", self.folder / "one.torrent", weights, *LOCAL).wait_for("listening")
+        self.get(self.folder / "one.torrent")
+        self.assertEqual(modes(self.got), {"weights": 0o600})
+
     def test_a_private_root_covers_everything(self):
         self.app.chmod(0o700)
         self.get(self.share(self.app))
@@ -85,7 +93,7 @@ class Downloads(PrivateCase):
     def test_an_unfinished_download(self):
         (self.app / ".env").write_bytes(b"SECRET" * MIB)
         torrent = self.folder / "app.torrent"
-        self.torrentgen("create", self.app, "--whole-tree", "-o", torrent, "--piece-size", "256KiB")
+        self.torrentgen("create", self.app, "-o", torrent, "--piece-size", "256KiB")
         seed = self.enterContext(WithholdingSeed(torrent, self.app, self.folder, pieces=2))
         self.start_program("shoal", "get", torrent, "-o", self.got, "--peer", seed.address, *LOCAL)
         wait_until(lambda: run([tool("grep"), "-rqs", "SECRET", self.got]).returncode == 0, "a piece is staged")

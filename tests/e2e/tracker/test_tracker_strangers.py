@@ -32,7 +32,7 @@ class OpenTracker(FleetCase):
 
 class Listings(OpenTracker):
     def test_they_need_a_token_or_a_local_caller(self):
-        self.start_open_tracker()
+        tracker = self.start_open_tracker()
         self.assertIn(b"interval", self.announce(self.outsider, HASH))
         self.assertIn(b"10:incompletei1e", self.request(self.outsider, "/scrape?info_hash=" + "%ab" * 20)[1])
         self.assertIn(b"failure reason", self.request(self.outsider, "/scrape")[1])
@@ -47,6 +47,7 @@ class Listings(OpenTracker):
             for headers in ({"X-Forwarded-For": "10.0.0.50"}, {"Forwarded": "for=10.0.0.50"}, {"Host": "rebound.example:6969"},
                             {"Origin": "http://page.example"}):
                 self.assertEqual(self.statuses(self.origin, headers, server=server), {401}, headers)
+        self.assertEqual(tracker.get("/", "Host: 127.0.0.1:6969\r\n")[0], 401, "as nginx forwards a request by default")
 
     def test_fleet_commands_take_the_token(self):
         self.start_open_tracker()

@@ -93,8 +93,6 @@ class Administration:
                 break
             seconds *= 4  # on a busy machine, the head can expire on its way to the tracker
         self._set_lifetime("7d")
-        if done.returncode == REFUSED and self._channel.awaits_repeated_publish(done.stderr):
-            return
         require(done.returncode == 0, RECOVERY, f"the head cannot be renewed: {done.stderr}")
         expires = self._channel.ask_tracker("status")["release"]["expires"]
         wait_until(lambda: time.time() > expires + 1, "the head has expired")

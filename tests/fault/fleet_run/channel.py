@@ -29,7 +29,6 @@ class Channel:
         self.has_valid_head = False
         self.tracker_is_intact = True
         self.recorded_rollbacks = set()  # the jobs that began since the tracker last lost its database
-        self.unsent = set()  # the operator's jobs whose release reached no tracker, until a later job has sent a head
 
     def administer(self, *words, check=True):
         origin = self._testbed.origin
@@ -67,10 +66,6 @@ class Channel:
     def ask_tracker(self, query):
         token = self._testbed.token_file.read_text().strip()
         return self._testbed.tracker.server.fetch(f"/api/v1/channels/{NAME}?{query}", headers=bearer(token)).json()
-
-    def awaits_repeated_publish(self, renewal_output):
-        """Whether a renewal was refused because the operator has not yet published again, as the warning had asked."""
-        return bool(self.unsent) and "no tracker keeps it" in renewal_output
 
     def observe(self):
         asked_again = any(NAME in job.targets and job.kind != "renew" for job in self._jobs.running)

@@ -14,7 +14,7 @@ from .machine import DOWNLOADS, GOT, PUSHED, RELEASES
 TRUTH = "what a command reports is true"
 NO_LOSS = "no user's file and no last good copy is lost"
 WITHDRAWN = "no host runs a withdrawn release"
-CLOSED = "no outsider gets a closed fleet's content"
+CLOSED = "no outsider gets a closed fleet's content, and no other user controls a daemon"
 RECOVERY = "the fleet recovers, and nothing is left over"
 
 USAGE, NO_PEER, STOPPED, DEADLINE, REFUSED, INTERRUPTED = 2, 4, 7, 8, 9, 130

@@ -138,7 +138,7 @@ class _Generator:
         host = self._pick(*hosts)
         misbehave = f"misbehave {self._pick(*_PEERS)} {host},origin"
         choices = {"open": [misbehave], "closed": [misbehave, "intrude", "intrude"], "tls": [misbehave, "intrude", f"eavesdrop {host}"]}
-        return [self._pick(*choices[self.configuration.security])]
+        return [self._pick(*choices[self.configuration.security], f"meddle {host}")]
 
     def _membership(self):
         if self._spare and self._chance(0.7):

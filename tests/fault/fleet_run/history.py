@@ -10,7 +10,6 @@ from .content import rejects
 class History:
     def __init__(self):
         self.releases = {}  # the content of each number
-        self.unsent_numbers = set()  # those that no tracker or host is known to have got, so that another machine may use them
         self.expected = None  # the content that all hosts are to reach, if the last job has left no doubt
         self.confirmed = None  # the content that all hosts were last seen to run
         self.before = set()  # the fleet ran one of these before `confirmed`; empty if that is unknown
@@ -26,16 +25,11 @@ class History:
         self._undone_to = None  # the content to which the last change was undone
         self.has_returned = False  # since `confirmed`; a host may then be left with a release that it rejects
 
-    def number(self, number, name, highest_before=0, sent=True):
-        if number in self.unsent_numbers:
-            self.unsent_numbers.remove(number)
-            del self.releases[number]
+    def number(self, number, name, highest_before=0):
         known = self.releases.get(number)
         require(known in (None, name), TRUTH, f"release {number} was {known}, and is now {name}")
         require(known or number > highest_before, TRUTH, f"release {number} follows release {highest_before}")
         self.releases[number] = name
-        if not (sent or known):
-            self.unsent_numbers.add(number)
 
     def _name(self, name):
         if name in self._requested and name != self._last_named:

@@ -1,16 +1,24 @@
-"""What a machine without the fleet file tries. It knows the info-hashes and the addresses, and it can read a cable."""
+"""What a machine without the fleet file tries. It knows the info-hashes and the addresses, and it can read a cable.
+
+Each host also has a second user, who has only an account there.
+"""
 
 import contextlib
 import sys
 
 from shoal_testing.capture import Capture
-from shoal_testing.processes import Background
-from shoal_testing.sshd import DISK
+from shoal_testing.processes import Background, run
+from shoal_testing.sshd import DISK, TMPDIR
+from shoal_testing.tools import tool
 
-from . import content, hostile_peer
+from . import checker, content, hostile_peer
+from .channel import NAME
 from .checker import CLOSED, require
 from .disk import large_files
+from .machine import RELEASES
 from .script import action, skip_unless
+
+OTHER_USER = 4242
 
 
 class Outsiders:
@@ -39,6 +47,20 @@ class Outsiders:
             require(job.code != 0 and not large_files(outsider.path(DISK)), CLOSED, f"{job} has downloaded content")
 
         self._jobs.start("intrude", (work, set()))
+
+    @action
+    def meddle(self, name):
+        """The host's other user tries to control its daemon, and to learn what that has."""
+        machine, programs = self._testbed.responding(name), self._testbed.programs
+        user = [tool("setpriv"), f"--reuid={OTHER_USER}", f"--regid={OTHER_USER}", "--clear-groups", tool("env"), "HOME=/nonexistent"]
+        link = f"magnet:?xt=urn:btih:{'1' * 40}"
+        commands = [["unfollow", NAME], ["follow", NAME, "--to", TMPDIR], ["add", link, "--force", "--dir", RELEASES], ["list"], ["mirror", "list"],
+                    ["remove", "all", "--delete-content"]]
+        for command in commands:
+            for address in ([], ["--rpc", "127.0.0.1:9091"]):
+                done = run([*user, programs / "shoal", *command, *address], machine.host)
+                checker.check_exit(f"{command[0]} of the other user", done.returncode, done.stderr, signalled=False)
+                require(done.returncode != 0, CLOSED, f"another user of {name} has run {command + address}: {done.stdout}")
 
     @action
     def eavesdrop(self, name):

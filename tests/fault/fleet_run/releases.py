@@ -6,7 +6,7 @@ import re
 from shoal_testing.processes import run
 
 from .channel import NAME
-from .checker import DEADLINE, NO_PEER, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, require
+from .checker import DEADLINE, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, require
 from .content import rejects
 from .script import action, skip_unless
 
@@ -18,11 +18,6 @@ _ROLLED_BACK = r"rolled back: \S+ to release (\d+)"
 def _last_number(pattern, text):
     found = re.findall(pattern, text)
     return int(found[-1]) if found else None
-
-
-def _reached_no_tracker(job):
-    """For a `publish`. One that has seen the hosts' reports has sent its release."""
-    return (job.code == NO_PEER or "publish it again when" in job.output) and not re.search(r"\d+ healthy|is on \d+ host", job.output)
 
 
 class Releases:
@@ -46,29 +41,19 @@ class Releases:
     def _run(self, job, place, *words):
         """Returns, for each host that counts, the contents that it ran at some moment of the command."""
         ran = {host: {host.current()} for host in self._channel.counted}
-        first, unsent = len(self._channel.switches), set(self._channel.unsent)
+        first = len(self._channel.switches)
         yield from job.run(place[0], *words, *self._channel.credentials(), cwd=place[1])
-        if words[0] == "publish" and _reached_no_tracker(job):
-            if place[0] is self._testbed.origin:
-                self._channel.unsent.add(job)
-        elif job.code == 0 and re.search("^(published|rolled back|renewed): ", job.output, re.MULTILINE):
-            self._channel.unsent -= unsent
         self._channel.observe()
         return {host: {*names, host.current(), *(name for one, name in self._channel.switches[first:] if one is host)}
                 for host, names in ran.items() if host in self._channel.counted}
 
     def _publish_content(self, job, place, name, *options):
-        machine, highest = place[0], max(self._history.releases.keys() - self._history.unsent_numbers, default=0)
+        machine, highest = place[0], max(self._history.releases, default=0)
         ran = yield from self._run(job, place, "publish", NAME, self._testbed.source(machine, name), "--no-dht", *machine.network_options(), *options)
         number = _last_number(r"published: \S+ release (\d+)", job.output)
         require(number or job.code != 0, TRUTH, f"{job} succeeded without a release")
-        if "continuing from the last head" in job.output and self._history.releases.get(number, name) != name:
-            # Without a tracker, the job cannot know that another machine has used the number. No host may switch to it.
-            require(job.code != 0 or (set(options) <= {"--staged"} and "publish it again" in job.output), TRUTH,
-                    f"{job} succeeded with the number of {self._history.releases[number]}")
-            return None, ran
-        if number and "no tracker" not in job.output:
-            self._history.number(number, name, 0 if job.concurrent or "already" in job.output else highest, sent=not _reached_no_tracker(job))
+        if number:
+            self._history.number(number, name, 0 if job.concurrent or "already" in job.output else highest)
             self._channel.has_valid_head = True
             if machine is self._testbed.origin and job.code == 0 and not machine.suffered:
                 self._channel.served.add(name)
@@ -81,7 +66,7 @@ class Releases:
     def _publish(self, name, who, mode, job):
         place = yield from self._begin(who)
         self._history.request(name)
-        number, ran = yield from self._publish_content(job, place, name, *_MODES[mode])
+        number, ran = yield from self._publish_content(job, place, name, *(_MODES[mode] or ["--no-wait"]))
         if number or job.code != 0:
             self._conclude(job, name, mode, ran)
 
@@ -92,7 +77,8 @@ class Releases:
     def _stage(self, name, who, mode, job):
         place = yield from self._begin(who)
         self._history.stage(name)
-        self._staged, _ = yield from self._publish_content(job, place, name, "--staged", *_MODES[mode])
+        options = _MODES[mode] or ["--no-wait"] * (who == "operator")
+        self._staged, _ = yield from self._publish_content(job, place, name, "--staged", *options)
         self._check_failure(job, name, mode)
 
     @action
@@ -127,16 +113,14 @@ class Releases:
         place = yield from self._begin(who)
         history, left = self._history, self._history.expected
         self._channel.recorded_rollbacks.add(job)
-        # Only the tracker's database says that the first attempt has not finished.
-        continues = job.repeats in self._channel.recorded_rollbacks and job.repeats.code != 0
-        first = continues and history.releases.get(_last_number(_ROLLED_BACK, job.repeats.output))
+        first = job.repeats and history.releases.get(_last_number(_ROLLED_BACK, job.repeats.output))
         history.request_rollback()
         ran = yield from self._run(job, place, "rollback", NAME, *_MODES[mode])
         target = history.releases.get(_last_number(_ROLLED_BACK, job.output))
-        if target and place[0] is self._testbed.origin:  # it tells the tracker the number of an unsent release that it replaces
-            history.unsent_numbers -= {int(number) for number in re.findall(r"(?:from|ignoring release) (\d+)", job.output)}
         if not job.concurrent and (target or job.code == USAGE):
-            require(not first or first != left or target == first, WITHDRAWN, f"{job} leads to {target}, but its first attempt led to {first}")
+            # A tracker that has lost its database cannot tell that this is a repetition.
+            refused = target is None and job.repeats not in self._channel.recorded_rollbacks
+            require(not first or first != left or target == first or refused, WITHDRAWN, f"{job} leads to {target}, but its first attempt led to {first}")
             history.rolled_back(target)
         if job.code == USAGE:
             return
@@ -160,7 +144,7 @@ class Releases:
 
     def _renew(self, who, job):
         yield from self._run(job, (yield from self._begin(who)), "channel", "renew", NAME)
-        if self._channel.has_valid_head and not self._channel.awaits_repeated_publish(job.output):
+        if self._channel.has_valid_head:
             job.require_reason(*self._testbed.machines.values())
         self._channel.has_valid_head |= job.code == 0
 
@@ -174,7 +158,7 @@ class Releases:
         target = history.releases.get(_last_number(r"all hosts return to release (\d+)", job.output))
         if job.code != 0 and self._has_failing_host(name):
             history.may_have_left(name, target)
-        if job.concurrent or job in self._channel.unsent:  # hosts may get an unsent release from peers, but need not
+        if job.concurrent:
             return
         if job.code == 0:
             history.expected = name
