@@ -159,7 +159,10 @@ bool has_returned(const ChannelState& state) {
     // Only the head that publishes a release has its number as the sequence, or is stored here with it.
     if (head.sequence == head.release || (!current.at_trackers && current.said.release)) return false;
     const Change last = last_change(state);
-    if (last.state == Change::State::kUndone || last.action == Change::Action::kRollback) return true;
+    // `rollback --release` can also lead to a later release, which a rollback may withdraw again.
+    const bool has_advanced = has_ended(last) && last.replaces != 0 && last.replaces < head.release;
+    if (last.state == Change::State::kUndone || (last.action == Change::Action::kRollback && !has_advanced))
+        return true;
     if (is_recorded(state) || head.staged() || !state.history.records_changes) return false;
     throw Error(ExitCode::kUsage, fmt::format("release {}", head.release),
                 "the trackers do not know how it became the current one, so a rollback may have led to it",

@@ -199,6 +199,8 @@ class Rollback(FollowingCase):
         back = ("rollback", "camera/latest", "--key", "camera.key")
         self.assertIn("rolled back: camera/latest to release 1 from 2", self.shoal(*back))
         self.assertIn("already rolled back: camera/latest to release 1 from 2", self.shoal(*back))
+        self.shoal(*back, "--release", 2)
+        self.assertEqual("rolled back: camera/latest to release 1 from 2\n", self.shoal(*back))
         self.release(3)
         self.assertIn("rolled back: camera/latest to release 1 from 3", self.shoal(*back))
 
