@@ -99,7 +99,7 @@ paths:
       tags: [tracker, daemon]
       operationId: metrics
       summary: For Prometheus
-      description: On a daemon's control port it needs the credentials, on --metrics-listen none, and of a tracker a token or a local caller.
+      description: On a daemon's control port it needs the credentials, or without any a user whom the daemon obeys. On --metrics-listen it needs none, and of a tracker a token or a local caller.
       security: [{}, {basic: []}, {bearer: []}]
       responses:
         "200": {description: Text format 0.0.4, content: {text/plain: {schema: {type: string, pattern: "^# HELP "}}}}

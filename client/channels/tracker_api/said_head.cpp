@@ -7,7 +7,7 @@
 namespace shoal::client {
 namespace {
 
-/// Other records keep version 1, which older programs can read.
+/// Version 0.6.0 wrote it for a release that reached no tracker.
 constexpr std::int64_t kUnsentFormat = 2;
 
 }  // namespace

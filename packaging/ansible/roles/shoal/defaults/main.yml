@@ -38,7 +38,7 @@ shoal_admin_token: ""
 # Who may announce, as {name: key}. Each host announces with the key of shoal_key_name.
 shoal_keys: {}
 shoal_key_name: ""
-# USER:PASSWORD of the daemons' control port.
+# USER:PASSWORD of the daemons' control port. On the host itself, root and the group shoal-control need none.
 shoal_rpc_auth: ""
 
 # Content is in this folder, which the members of this group may read.
