@@ -44,10 +44,11 @@ class Recovery(FollowingCase):
         self.release(2)
         self.assertEqual(machine.wait("healthy", 2)["why"], "")
 
-        def rollback(number):
-            return self.run_program("shoal", "rollback", "camera/latest", "--key", "camera.key", "--release", number, cwd=self.folder).stderr
-        self.assertIn("release 1: the trackers know no host that has it", rollback("1"))
-        self.assertEqual(rollback("2"), "")
+        def rollback(*words, code):
+            return self.run_program("shoal", "rollback", "camera/latest", "--key", "camera.key", "--release", "1", *words, cwd=self.folder, code=code)
+        self.assertIn("the trackers know no host that has it", rollback(code=4).stderr)
+        self.assertIn("camera/latest release 2,", self.shoal("channel", "status", "camera/latest"))
+        self.assertIn("the trackers know no host that has it", rollback("--wait", "--deadline", "1s", code=8).stderr)
 
     def test_a_release_that_the_tracker_has_dropped_is_repaired(self):
         """Another host has rejected that release, so the tracker keeps the one before it instead."""
