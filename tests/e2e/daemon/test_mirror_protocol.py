@@ -103,7 +103,7 @@ class Requests(MirrorSite):
         host.daemon.stop()
         self.assertEqual([path for path in (*self.folder.glob("*.log"), *host.state.rglob("*.json")) if token[7:] in path.read_text()], [])
         self.assertEqual(len(host.files()), 1)
-        self.fleet = "none"
+        host.options = ("--fleet", "none")
         host.start()
         self.assertEqual(host.files(), [])
 
