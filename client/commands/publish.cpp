@@ -189,7 +189,7 @@ void setup_publish(CLI::App& app) {
         "Wait for the hosts even with --seed-for, or if none follows the channel yet; --stop-at, "
         "--max-unavailable and --deadline imply this");
     command.add_flag("--no-wait", options.no_wait,
-                     "Do not wait until the hosts run the release, which the local daemon must then serve");
+                     "Do not wait for the hosts; the local daemon must then serve the release");
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
         ->excludes("--from-list", "--allow-open");

@@ -310,8 +310,8 @@ void setup_push(CLI::App& app) {
     add_remote_source_options(command, options.remote);
     add_launch_options(command, options);
     add_push_network_options(command, options);
-    show_in_help(command, {"--to", "--hosts", "--dry-run", "--delete", "--keep-extra", "--exclude",
-                           "--install", "--json"});
+    show_in_help(command,
+                 {"--to", "--hosts", "--dry-run", "--delete", "--keep-extra", "--install", "--json"});
     command.footer(
         "Files that an earlier push created and SOURCE no longer has are deleted.\n\n"
         "Examples:\n  shoal push llama-70b --to /srv/models --hosts 'gpu[01-64]' --install\n"

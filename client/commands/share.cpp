@@ -204,8 +204,8 @@ void setup_share(CLI::App& app) {
                  "Stop seeding after this long; by default it seeds until it is interrupted");
     command.add_flag("-f,--force", options.force, "Overwrite an existing torrent file");
     add_common_options(command, options.common);
-    show_in_help(command, {"--tracker", "--web-seed", "--output", "--each", "--piece-size", "--seed-for",
-                           "--force", "--listen", "--json", "--quiet"});
+    show_in_help(command, {"--tracker", "--web-seed", "--output", "--each", "--seed-for", "--force",
+                           "--listen", "--json", "--quiet"});
     command.footer(
         "Examples:\n  shoal share model.bin --tracker http://tracker:6969/announce\n"
         "  shoal share /srv/models -t http://tracker:6969/announce -w http://files/");

@@ -113,10 +113,6 @@ manifest::CreatedManifest hash_arriving(manifest::CreateOptions create, sources:
         if (!listing.single_file) throw file_error(create.name, EISDIR);
         const manifest::WalkedFile& file = listing.files.front();
         if (!file.web_seed.empty()) create.web_seeds.insert(create.web_seeds.begin(), file.web_seed);
-        if (create.web_seeds.empty())
-            throw Error(ExitCode::kUsage, "the content URL",
-                        "has a query, which may hold a token that the manifest would publish",
-                        "remove the query, or name the URL that others may use with --web-seed");
         done.bytes_total = file.size;
         source->read(file, 0, file.size, sink, stopped);
     };
@@ -178,6 +174,12 @@ void run_create(CreateOptions options) {
     if (streamed && (options.dry_run || options.create.chunk_index))
         throw Error(ExitCode::kUsage, options.dry_run ? "--dry-run" : "--chunk-index",
                     "cannot be used with a URL or standard input", "put the content into a file first");
+    if (streamed && options.create.web_seeds.empty() &&
+        sources::canonical_location(options.location).starts_with("http") &&
+        options.location.find('?') != std::string::npos)
+        throw Error(ExitCode::kUsage, "the content URL",
+                    "has a query, which may hold a token that the manifest would publish",
+                    "remove the query, or name the URL that others may use with --web-seed");
     if (options.dry_run) return print_plan(manifest::plan_manifest(options.create), options.json);
     if (from_stdin && options.create.name.empty()) {
         throw Error(ExitCode::kUsage, "PATH -", "standard input has no name", "specify one with --name");

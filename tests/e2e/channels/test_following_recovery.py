@@ -44,11 +44,12 @@ class Recovery(FollowingCase):
         self.release(2)
         self.assertEqual(machine.wait("healthy", 2)["why"], "")
 
-        def rollback(*words, code):
-            return self.run_program("shoal", "rollback", "camera/latest", "--key", "camera.key", "--release", "1", *words, cwd=self.folder, code=code)
-        self.assertIn("the trackers know no host that has it", rollback(code=4).stderr)
-        self.assertIn("camera/latest release 2,", self.shoal("channel", "status", "camera/latest"))
-        self.assertIn("the trackers know no host that has it", rollback("--wait", "--deadline", "1s", code=8).stderr)
+        rollback = "rollback", "camera/latest", "--key", "camera.key", "--release"
+        waiting = self.start_program("shoal", *rollback, "1", cwd=self.folder)
+        waiting.wait_for("(?s)release 1: the trackers know no host that has it.*rolled back: ")
+        wait_until(lambda: "no host serves release 1" in machine.view()["why"], "the host's attempt")
+        self.assertEqual(waiting.stop(), 130, "it waits without --wait")
+        self.assertEqual(self.run_program("shoal", *rollback, "2", cwd=self.folder).stderr, "")
 
     def test_a_release_that_the_tracker_has_dropped_is_repaired(self):
         """Another host has rejected that release, so the tracker keeps the one before it instead."""

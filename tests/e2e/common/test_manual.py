@@ -98,7 +98,7 @@ class Manual(unittest.TestCase):
         self.assertEqual(self.bash("shoal", "l"), ["list", "ls", "limit"])
         self.assertEqual(self.bash("shoal", "help", "dae"), ["daemon"])
         self.assertEqual(self.bash("shoal", "ls", "--sta"), ["--state"])
-        self.assertEqual(self.bash("shoal", "get", "--no-"), ["--no-dht", "--no-lsd", "--no-pex"])
+        self.assertEqual(self.bash("shoal", "get", "--no-"), ["--no-sync", "--no-dht", "--no-lsd", "--no-pex"])
         self.assertEqual(self.bash("shoal", "daemon", "--log-format", ""), ["text", "json"])
         self.assertEqual(self.bash("shoal", "fleet", "l"), ["list", "limit", "leave"])
         self.assertEqual(self.bash("shoal", "fleet", "add", "--host-"), ["--host-timeout"])
@@ -126,7 +126,7 @@ class Manual(unittest.TestCase):
     def test_fish(self):
         self.assertIn("get", self.fish("shoal "))
         # fish 4 also offers every option that has these letters in this order.
-        self.assertEqual(sorted(word for word in self.fish("shoal get --no") if word.startswith("--no")), ["--no-dht", "--no-lsd", "--no-pex"])
+        self.assertEqual(sorted(word for word in self.fish("shoal get --no") if word.startswith("--no")), ["--no-dht", "--no-lsd", "--no-pex", "--no-sync"])
         self.assertEqual(sorted(self.fish("shoal daemon --log-format ")), ["json", "text"])
         self.assertIn("verify", self.fish("shoal fleet "))
         self.assertIn("--db", self.fish("shoal-tracker --d"))

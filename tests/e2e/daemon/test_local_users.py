@@ -61,6 +61,7 @@ class Torrents(UsersCase):
         path = self.write(f"{user}/content/{name}", name, mode)
         run(["chown", "-R", user, path.parent], check=True)
         make_torrent(path, self.folder / f"{name}.torrent")
+        (self.folder / f"{name}.torrent").chmod(0o644)
         self.command(user, "add", f"{name}.torrent")
         self.command(user, "wait", name)
         return path

@@ -370,7 +370,7 @@ class ManyTorrents(BlobsTest):
 
     def test_get_does_not_read_again_what_it_has_put_into_place(self):
         self.origin()
-        disk = self.small_disk("disk", "8m,strictatime")
+        disk = self.mount(self.folder / "disk", "-o", "bind,strictatime", self.folder / "disk")  # on tmpfs, everything is read again
         get = self.start_program("shoal", "get", self.manifests, "-o", disk, "--parallel", "4", "--limit-down", "200kB/s", "--seed-for", "0",
                                  "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
         get.wait_for(r"(?s)(verified.*){5}")

@@ -108,7 +108,9 @@ class UnfinishedHashes(FixtureCase):
         time.sleep(2.1)  # a file that has just changed is always hashed
         self.assertEqual(start_share(box, "--seed-for", "0").wait(), 0)
         self.assertIn(hashlib.sha1(read("origin/weights")[-PIECE:]).digest(), read("weights.torrent"))
-        return hashlib.sha1(HASHED_MODEL["weights"][:PIECE]).digest() in read("weights.torrent")
+        # The threads hash in any order, so the checkpoint need not have the first piece.
+        torrent = read("weights.torrent")
+        return any(hashlib.sha1(HASHED_MODEL["weights"][at:at + PIECE]).digest() in torrent for at in range(0, HASHED_SIZE, PIECE))
 
     def test_only_the_rest_is_hashed(self):
         self.for_each("unfinished", lambda box: self.assertTrue(self.uses_recorded_hash(box)), FIRST_CHECKPOINT)

@@ -124,7 +124,7 @@ class RecordedAgent(test_released_push.PushCase):
                 self.replay(name, *words)
                 [lines], recorded = launches("a"), recording(name, self.release)
                 [sent], [expected] = messages(lines, "origin", "setup"), messages(recorded, "origin", "setup")
-                self.assertEqual(as_released("origin", sent, self.release) | varying, expected | varying)
+                self.assertEqual(as_released("origin", sent, self.release) | varying, expected | varying | {"sync": True})  # now the default
                 if "--install" not in words:
                     self.assertEqual(lines[0], recorded[0])
 

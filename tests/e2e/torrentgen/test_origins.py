@@ -99,9 +99,9 @@ class WebServers(OriginTest):
         content = large_file(served / "model", MIB)
         nginx = self.serve(Nginx(self.folder, served))
         url = nginx.url + "/model?private_token=s3cret"
-        self.assertIn("--web-seed", self.create(url, expect=2))
-        for source, code in ((url, 2), (url.replace("model", "missing"), 1), ("http:///model?s3cret", 2), ("http://127.0.0.1:1/model?s3cret", 4)):
-            self.assertNotIn("s3cret", self.create(source, expect=code))
+        self.assertRegex(self.create(url, expect=2), "^(?!.*s3cret).*--web-seed")
+        for source, code in ((url.replace("model", "missing"), 1), ("http:///model?s3cret", 2), ("http://127.0.0.1:1/model?s3cret", 4)):
+            self.assertNotIn("s3cret", self.create(source, "--web-seed", "http://mirror/model", expect=code))
         for web_seed in (url, "http://mirror/model"):
             self.assertEqual(self.create(url, "--web-seed", web_seed).read_bytes(), self.reference(content, web_seed))
 

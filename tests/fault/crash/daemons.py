@@ -193,7 +193,12 @@ class DaemonRepair(Daemon):
         return found == {**self.shared.new, "results": self.mine["results"]}
 
     def check_again(self, daemon):
-        self.repair(daemon)
+        def repaired():
+            row = self.torrents(daemon)[0]
+            if row["error"] == 3:
+                daemon.rpc("torrent-start", ids=1)
+            return row["status"] == 6 and row["leftUntilDone"] == 0 and self.is_whole(tree(self.target / "set"))
+        wait_until(repaired, "the repair")
         super().check_again(daemon)
 
     def check_content(self, folder):
