@@ -99,14 +99,10 @@ CreatePlan make_plan(const CreateOptions& options, const Walk& walk, bool groupe
     modes.report(plan.warnings);
     const bool flat =
         !plan.single_file && walk.files.size() == 1 && walk.files[0].path.find('/') == std::string::npos;
-    if (plan.format == Format::kV2 && flat) {
-        if (!plan.tree_entries.empty())
-            throw Error(ExitCode::kUsage, plan.name,
-                        "v2 cannot describe one file together with empty directories or links",
-                        "use 'torrentgen create --format hybrid', or --no-whole-tree");
-        plan.warnings.push_back(
-            "v2 cannot distinguish a directory with one file from that file, so only the file will arrive");
-    }
+    if (plan.format == Format::kV2 && flat)
+        throw Error(ExitCode::kUsage, plan.name,
+                    "v2 cannot distinguish a directory with one file from that file",
+                    "name the file, or use 'torrentgen create --format hybrid'");
     if (plan.single_file) plan.files.front().path = plan.name;
     for (const FileEntry& file : plan.files) (file.pad ? plan.pad_size : plan.total_size) += file.size;
     plan.piece_count = (plan.total_size + plan.pad_size + plan.piece_size - 1) / plan.piece_size;

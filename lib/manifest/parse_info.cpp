@@ -234,9 +234,6 @@ ParsedInfo parse_info_node(const lt::bdecode_node& node, std::string_view source
     }
     if (const lt::bdecode_node paths = info.dict(kPrivateKey))
         manifest.private_paths = parse_private_paths(paths, source_name);
-    // In v2, a directory with one file is that file.
-    if (manifest.single_file && !manifest.private_paths.empty())
-        manifest.private_paths = {{"", readers_of_all(manifest.private_paths)}};
     manifest.files = std::move(files.files);
     out.roots = std::move(files.roots);
     return out;

@@ -62,14 +62,6 @@ class Downloads(PrivateCase):
         self.get(self.share(self.app / "public", "--chmod", "go-rwx"))
         self.assertEqual(modes(self.got), {"public": 0o600})
 
-    def test_v2_takes_a_directory_with_one_file_for_that_file(self):
-        (self.folder / "one").mkdir()
-        weights = (self.app / ".env").rename(self.folder / "one/weights")
-        self.torrentgen("create", "one", "--format", "v2", "-a", self.announce)
-        self.start_program("shoal", "seed", self.folder / "one.torrent", weights, *LOCAL).wait_for("listening")
-        self.get(self.folder / "one.torrent")
-        self.assertEqual(modes(self.got), {"weights": 0o600})
-
     def test_a_private_root_covers_everything(self):
         self.app.chmod(0o700)
         self.get(self.share(self.app))

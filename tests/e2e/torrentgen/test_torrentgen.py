@@ -136,8 +136,8 @@ class Create(TorrentgenCase):
         (self.folder / "other/model.safetensors").symlink_to(blob)
         self.assertIn("other/model.safetensors: the link points outside", self.err("create", "other", code=5))
 
-    def test_v2_refuses_one_file_with_an_empty_directory(self):
-        (self.write("one/file", b"1").parent / "void").mkdir()
+    def test_v2_refuses_a_directory_with_one_file(self):
+        self.write("one/file", b"1")
         self.assertIn("--format hybrid", self.err("create", "one", "--format", "v2", code=2))
         self.out("create", "one", "--format", "hybrid")
 
