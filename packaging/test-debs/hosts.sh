@@ -8,7 +8,7 @@ create_fleet() { inside shoal init --tracker http://127.0.0.1:6969/announce --ou
 # publish TEXT: a release of llm/prod from a directory of root's. Unless the daemon can read and serve it, the command does not end.
 publish() {
     inside sh -c "mkdir -p /opt/$1 && echo $1 >/opt/$1/weights"
-    check "the daemon serves release '$1'" inside env SHOAL_FLEET=/root/fleet/fleet.toml timeout 60 shoal publish llm/prod "/opt/$1"
+    check "the daemon serves release '$1'" inside env SHOAL_FLEET=/root/fleet/fleet.toml timeout 60 shoal publish llm/prod "/opt/$1" "${@:2}"
 }
 arrives() { wait_for "release '$2' is in $1" prints "$2" inside cat "$1/llm-prod/current/weights"; } # DIRECTORY TEXT
 fleet_file_is() { prints "$1" inside stat -c '%U %G %a' /etc/shoal/fleet.toml; }
@@ -36,7 +36,7 @@ test_new_host() {
     step "Content that only a group may read, as docs/install.md describes it"
     run_inside "groupadd --system models && chgrp models /srv/shoal && chmod o= /srv/shoal"
     run_inside "groupadd --system recorder && install -d -g recorder -m 750 /opt/second && usermod -aG recorder shoal && systemctl restart shoal"
-    publish second
+    publish second --chmod a+rX
     arrives /srv/shoal second
     check "a member reads it" inside setpriv --reuid 1000 --regid 1000 --groups models cat /srv/shoal/llm-prod/current/weights
     check "other users do not" is_private /srv/shoal/llm-prod/current/weights
