@@ -5,10 +5,10 @@
 install_package() { run_inside "apt install --yes -o Dpkg::Options::=--force-confold $1" | short; }
 purge_daemon() { run_inside "apt purge --yes shoal" | short; }
 create_fleet() { inside shoal init --tracker http://127.0.0.1:6969/announce --output /root/fleet >/dev/null; }
-# publish TEXT: a release of llm/prod from a directory of root's. Unless the daemon can read and serve it, the command does not end.
+# publish TEXT [OPTION]...: a release of llm/prod from a directory of root's. It fails unless the daemon can read and serve it.
 publish() {
     inside sh -c "mkdir -p /opt/$1 && echo $1 >/opt/$1/weights"
-    check "the daemon serves release '$1'" inside env SHOAL_FLEET=/root/fleet/fleet.toml timeout 60 shoal publish llm/prod "/opt/$1" "${@:2}"
+    check "the daemon serves release '$1'" inside env SHOAL_FLEET=/root/fleet/fleet.toml shoal publish --no-wait llm/prod "/opt/$1" "${@:2}"
 }
 arrives() { wait_for "release '$2' is in $1" prints "$2" inside cat "$1/llm-prod/current/weights"; } # DIRECTORY TEXT
 fleet_file_is() { prints "$1" inside stat -c '%U %G %a' /etc/shoal/fleet.toml; }
@@ -70,7 +70,7 @@ installation() {
     inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv /var/lib/private/shoal -path /srv/repository -prune -o ! -name "*.dpkg-dist" -printf "%p %U %G %m\n" | sort
         find /etc/shoal /etc/systemd/system/shoal* -type f ! -name "daemon.toml*" -exec sha256sum {} + | sort
         grep "^[^#]" /etc/shoal/daemon.toml
-        cat /etc/passwd /etc/group
+        cat /etc/passwd /etc/group | grep -v "^shoal-control:"
         systemctl is-active shoal-fleet-file.path' 2>/dev/null || true
     inside systemctl show --property UMask,User,Group,SupplementaryGroups,ReadWritePaths,DropInPaths shoal
     inside grep -E '^(Umask|Uid|Gid|Groups):' "/proc/$(main_process shoal)/status"
@@ -89,6 +89,7 @@ upgrade_keeps() {
     check "the daemon is another process" test "$process" != "$(main_process shoal)"
     run_inside "shoal wait llm/prod"
     installation >"$work/after"
+    check "the group shoal-control is new and empty" inside grep "^shoal-control:x:[0-9]*:$" /etc/group
     check "the comparison includes the content" grep "llm-prod/.*/weights .* 440$" "$work/before"
     check "paths, owners, modes, users, configuration and drop-ins are the same" diff "$work/before" "$work/after"
     publish "$after"
