@@ -63,8 +63,8 @@ test_bare() {
     done
     check "the token lets register a torrent" there curl -fsS -H 'Authorization: Bearer s3cret' http://127.0.0.1:6969/api/v1/torrents \
         -d '{"info_hash": "a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1", "name": "model.bin", "size": 1000}'
-    check "without credentials the daemon refuses" sh -c "! ip netns exec $network chroot $work/bare shoal list"
-    check "with them it answers" bare_there env SHOAL_RPC_AUTH=fleet:pass shoal list
+    check "without credentials the port refuses" sh -c "! ip netns exec $network chroot $work/bare shoal list --rpc 127.0.0.1"
+    check "with them it answers" bare_there env SHOAL_RPC_AUTH=fleet:pass shoal list --rpc 127.0.0.1
     check "the daemon's state is its own" test -s "$work/bare/var/lib/private/shoal/state.db"
 
     step "Upgrade"
