@@ -124,7 +124,7 @@ void ControlServer::open_rpc_server(const ControlOptions& options) {
     } catch (const Error& failure) {
         // Commands would not find a second daemon of this user.
         if (!options.is_port_optional || !is_default || failure.error_number() != EADDRINUSE) throw;
-        log::warning("the default port is taken, so clients of Transmission need one from --rpc-listen",
+        log::warning("the default port is taken; to use Transmission clients, set --rpc-listen",
                      {{"port", rpc.listen.front().to_string()}});
         rpc.listen.clear();
         servers_.push_back(std::make_unique<http::Server>(rpc, handler));

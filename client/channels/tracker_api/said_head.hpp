@@ -10,7 +10,7 @@
 
 namespace shoal::client {
 
-/// What a machine said last in a channel, for when no tracker can be asked what the current release is.
+/// What a machine said last in a channel, in case the trackers lose it.
 struct SaidHead {
     channel::SignedHead head;
     std::optional<channel::SignedRelease> release;  ///< none: the head names one that was there before
