@@ -4,7 +4,7 @@ cmake_minimum_required(VERSION 3.25)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Flags of a release build")
 
 project(shoal
-  VERSION 0.6.0
+  VERSION 0.7.0
   DESCRIPTION "Put a large file on a thousand machines in about the time of one copy"
   LANGUAGES CXX)
 

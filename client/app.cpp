@@ -55,7 +55,8 @@ int run_app(int argc, char** argv) {
     // completions.
     if (argc > 1 && std::string_view(argv[1]) == "push-agent")
         return run_cli(argc, argv, "shoal", "", setup_push_agent);
-    if (argc > 1 && std::string_view(argv[1]) == "fleet-agent")
+    if (argc > 1 &&
+        (std::string_view(argv[1]) == "fleet-agent" || std::string_view(argv[1]) == "fleet-service"))
         return run_cli(argc, argv, "shoal", "", setup_fleet_agent);
     // The same applies to this one, which only the pods of the Helm chart run.
     if (argc > 1 && std::string_view(argv[1]) == "node") return run_cli(argc, argv, "shoal", "", setup_node);

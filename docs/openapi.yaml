@@ -10,6 +10,8 @@ info:
     `daemon` those of `shoal daemon` (port 9091, or the one of `--metrics-listen`). /healthz, /livez and /metrics are of both.
     The tracker answers 401 to a request for its page, its metrics or its API that has no token and is not from a local caller
     (tracker.md). Outside a fleet, leases and answers need neither, and the routes of a channel take its access key instead.
+    The routes of channels and hosts, and the RPC, name the version in the header `Shoal-Version`. The former answer 426 to a shoal that is
+    too old, except for its reports.
 servers:
   - url: http://tracker.fleet:6969
     description: shoal-tracker
@@ -258,7 +260,8 @@ paths:
       description: >-
         With `?head` the body is a head alone, of a release that the tracker keeps; with `?release` a release that waits for a head, as
         `GET ?release=` gives it; with `?host` what a host that follows the channel says of itself. Where the tracker has a token file, all
-        but the last need the role `publish`.
+        but the last need the role `publish`. For a proxy that limits bodies, send the parts with `POST ?first-part` and `?next-part`, and then
+        this request without a body. All of them have the SHA-256 of the whole body, in hex, in the header `Shoal-Upload`.
       requestBody:
         required: true
         description: A publication; a larger one than 1 MiB needs a token that may publish
@@ -551,7 +554,6 @@ components:
               change: {$ref: "#/components/schemas/Change"}
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
               watcher: {$ref: "#/components/schemas/Watcher"}
-              failed: {type: array, description: Some of those that failed, items: {$ref: "#/components/schemas/Host"}}
               download:
                 type: [object, "null"]
                 description: The mean progress of the hosts, and the time that the slowest one needs; null if none is downloading
@@ -637,7 +639,7 @@ components:
         host: {type: string}
         name: {type: string}
         zone: {type: string}
-        version: {type: string, description: empty for a daemon of 0.5.0 or older}
+        version: {type: string, description: empty until its first report after the tracker's start}
         free_bytes: {type: [integer, "null"]}
         state: {type: string, description: the worst state of its channels}
         percent: {type: [number, "null"]}
@@ -654,6 +656,7 @@ components:
             head_lifetime: {$ref: "#/components/schemas/HeadLifetime"}
             watcher: {$ref: "#/components/schemas/Watcher"}
             change: {$ref: "#/components/schemas/Change"}
+            max_body_bytes: {type: integer, description: The largest body that the tracker takes from this caller}
             awaits_reports:
               type: boolean
               description: >-
@@ -721,14 +724,13 @@ components:
         seconds_since_seen: {$ref: "#/components/schemas/Count"}
     Torrent:
       type: object
-      required: [info_hash, info_hashes, registered, name, size, size_known, seeds, leechers, downloaders, partial_seeds, completed, lost, created, last_active]
+      required: [info_hash, info_hashes, registered, name, size, seeds, leechers, downloaders, partial_seeds, completed, lost, created, last_active]
       properties: &torrent
         info_hash: {$ref: "#/components/schemas/Hash"}
         info_hashes: {type: array, minItems: 1, maxItems: 2, items: {$ref: "#/components/schemas/Hash"}, description: "two for a registered hybrid, v1 first"}
         registered: {type: boolean}
         name: {type: [string, "null"], description: "null: not registered"}
         size: {type: [integer, "null"], minimum: 0}
-        size_known: {type: boolean, description: "false: what most peers say"}
         seeds: {$ref: "#/components/schemas/Count"}
         leechers: {type: integer, minimum: 0, description: "downloaders and partial seeds"}
         downloaders: {$ref: "#/components/schemas/Count"}
@@ -782,7 +784,7 @@ components:
         next: {type: [integer, "null"]}
     Program:
       type: object
-      required: [version, uptime, swarms, registered, seeds, leechers, lost, announces, refused, refused_by_reason, store_healthy, store]
+      required: [version, uptime, swarms, registered, seeds, leechers, lost, announces, refused, refused_by_reason, store]
       properties: &program
         version: {type: string}
         uptime: {type: integer, minimum: 0, description: seconds}
@@ -800,7 +802,6 @@ components:
             additionalProperties: false
             required: [reason, count]
             properties: {reason: {type: string}, count: {$ref: "#/components/schemas/Count"}}
-        store_healthy: {type: boolean}
         store:
           type: object
           additionalProperties: false

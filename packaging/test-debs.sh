@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
 # Installs, runs, upgrades and purges the packages on bare Debian systems, and looks at them with lintian.
-#   packaging/test-debs.sh [--out DIR] [--no-build] [--previous FILE] [--only bare|booted|new_host|upgrade]...
+#   packaging/test-debs.sh [--out DIR] [--no-build] [--only bare|booted|new_host|upgrade]...
 # DIR (build/debs) is that of build-debs.sh, which is run first. Two systems are made by mmdebstrap from this machine's own package
 # sources and kept in DIR/test: one without systemd, whose units start-as-systemd starts, and one that boots systemd in systemd-nspawn.
-# FILE is the package shoal of release 0.4.0. Without it, the upgrade starts from that release's packaging around the current program.
+# The upgrade starts from the scripts, units and programs of release 0.6.0; see tests/support/build-release.sh.
 # Needs root, the git history and some minutes. Every line that begins with '#' is a command; what it printed follows. Ends with 0 where all is well.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 out=$repo/build/debs
 build=yes
-previous=
 parts=()
 arguments=("$@")
-release_0_4=9eb86eba
+last_release=b8fa7f6d
 
 die() { echo "test-debs: $*" >&2; exit "${status:-1}"; }
 while [ $# -gt 0 ]; do
@@ -21,7 +20,6 @@ while [ $# -gt 0 ]; do
         -h | --help) sed -n '2,7s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
         --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
         --no-build) build=; shift ;;
-        --previous) [ -f "${2:-}" ] || { status=2 die "--previous needs a package file"; }; previous=$2; shift 2 ;;
         --only) [[ ${2:-} =~ ^(bare|booted|new_host|upgrade)$ ]] || { status=2 die "--only needs a part: see --help"; }; parts+=("$2"); shift 2 ;;
         *) status=2 die "unknown argument $1: see --help" ;;
     esac

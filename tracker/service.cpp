@@ -342,6 +342,7 @@ void run_service(const Config& config) {
     parts.routes = &routes;
     http::ServerOptions server_options = server_options_of(config);
     server_options.body_limit_of = [&api](const http::Request& request) { return api.body_limit(request); };
+    server_options.optional_tls = [&gate] { return gate.tls_identity(); };
     server_options.on_refusal = [&api](const http::Request& request, http::Response& response) {
         api.refuse(request, response);
     };

@@ -8,7 +8,7 @@ If "busy" exceeds 70 %, the machine may have limited the result. All cases need 
 
 examples:
   bench/push/run.py --cases warm,uncached --json push.json
-  bench/push/run.py --cases warm --tools push --push-options=--tls"""
+  bench/push/run.py --cases warm --tools push --push-options=--no-tls"""
 
 import argparse
 import concurrent.futures

@@ -353,7 +353,7 @@ void setup_channel(CLI::App& app) {
     add_value(command, "--head", options.root.heads, "FILE",
               "Public key that may roll out and roll back; repeatable. Publishers can then only sign "
               "releases, unless they are also listed here");
-    add_value(command, "-t,--tracker,--announce", options.root.trackers, "URL",
+    add_value(command, "-t,--tracker", options.root.trackers, "URL",
               "Announce URL of a tracker for the channel; repeatable");
     add_value(command, "--keep", options.root.keep, "NUMBER",
               "Number of releases that a follower keeps; this includes the current one")

@@ -93,7 +93,7 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
         ->default_str("fleet")
         ->group(network);
     command
-        .add_option("--zone,--rack", options.profile.zone,
+        .add_option("--zone", options.profile.zone,
                     "Name of this host's rack, availability zone or site, which imports about one copy; "
                     "by default Slurm's switch or the subnet")
         ->type_name("NAME")
@@ -134,7 +134,7 @@ void add_common_options(CLI::App& command, CommonOptions& options) {
     command.add_flag("--no-pex", options.no_pex, "Do not exchange peer addresses with other peers")
         ->group(network);
     command
-        .add_option("--dht-bootstrap,--dht-node", options.profile.dht_bootstrap,
+        .add_option("--dht-bootstrap", options.profile.dht_bootstrap,
                     "Node through which to join the DHT; repeatable. There is no default")
         ->type_name("HOST:PORT")
         ->allow_extra_args(false)

@@ -79,7 +79,7 @@ void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
     command.add_flag("--no-rpc-port", options.no_rpc_port,
                      "Disable the RPC on TCP, and use only a Unix socket");
     add_value(command, "--rpc-socket", options.rpc_socket, "PATH",
-              "Serve the RPC on this Unix socket, instead of the one that commands find by themselves")
+              "Also serve the RPC on this Unix socket; commands then use this daemon only with --rpc")
         ->check(not_empty());
     add_value(command, "--rpc-group", options.rpc_group, "GROUP",
               "Obey this group's members, besides the daemon's user and root; default: "

@@ -56,24 +56,16 @@ std::string random_session_id() {
     return hex(channel::view(bytes));
 }
 
-/// Version 0.1 started with such a value, so only --check-config refuses it.
-void object_to(const DaemonCommandOptions& options, std::string_view option, std::string_view why,
-               std::string_view advice) {
-    if (options.check_config) throw Error(ExitCode::kUsage, option, why, advice);
-    log::warning("the configuration should be corrected",
-                 {{"reason", std::string(option) + ": " + std::string(why)}});
-}
-
 void check_hook_timeout(const DaemonCommandOptions& options) {
     if (options.hook_timeout < std::chrono::seconds(1) || options.hook_timeout > std::chrono::hours(24))
-        object_to(options, "--hook-timeout", "it must be from 1s to 24h", "see 'shoal daemon --help'");
+        throw Error(ExitCode::kUsage, "--hook-timeout", "it must be from 1s to 24h",
+                    "see 'shoal daemon --help'");
 }
 
-void check_goal(const DaemonCommandOptions& options, const char* option,
-                const std::optional<std::chrono::milliseconds>& goal) {
+void check_goal(const char* option, const std::optional<std::chrono::milliseconds>& goal) {
     constexpr auto kLongest = std::chrono::hours(24 * 3650);
     if (goal && *goal > kLongest)
-        object_to(options, option, "it must be 3650d at most", "omit it to seed indefinitely");
+        throw Error(ExitCode::kUsage, option, "it must be 3650d at most", "omit it to seed indefinitely");
 }
 
 void check_once(const std::string& option, const std::vector<Endpoint>& endpoints) {
@@ -103,8 +95,8 @@ std::size_t fitting_torrents() {
 daemon::EngineOptions engine_options(const DaemonCommandOptions& options, const fs::path& state_dir) {
     const SessionProfile profile = session_profile(options.common, false);
     check_once("--listen", profile.listen);
-    check_goal(options, "--seed-for", options.seed_for);
-    check_goal(options, "--seed-idle", options.seed_idle);
+    check_goal("--seed-for", options.seed_for);
+    check_goal("--seed-idle", options.seed_idle);
     if (options.seed_ratio && !std::isfinite(*options.seed_ratio))
         throw Error(ExitCode::kUsage, "--seed-ratio", "it is not a number", "write it like 2.0");
     daemon::EngineOptions engine;

@@ -28,7 +28,7 @@ void setup_dht_node(CLI::App& app) {
     add_endpoints(
         command, "--listen", options.profile.listen,
         "Address and UDP port to listen on; repeatable. Default: all addresses, and port 6881 or a free one");
-    add_value(command, "--dht-bootstrap,--dht-node", options.profile.dht_bootstrap, "HOST:PORT",
+    add_value(command, "--dht-bootstrap", options.profile.dht_bootstrap, "HOST:PORT",
               "Another DHT node to join; repeatable");
     command.add_flag("--json", options.json, "Print events as JSON, one per line");
     command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");

@@ -48,9 +48,8 @@ void setup_doctor(CLI::App& app) {
     command.add_option("TORRENT", options.torrent,
                        "A .torrent file, URL or magnet link; its trackers, web seeds and DHT nodes are "
                        "checked, and so is the free space that it needs");
-    add_value(command, "--tracker,--announce", options.trackers, "URL",
-              "Also check this tracker; repeatable");
-    add_value(command, "--dht-bootstrap,--dht-node", options.dht_nodes, "HOST:PORT",
+    add_value(command, "--tracker", options.trackers, "URL", "Also check this tracker; repeatable");
+    add_value(command, "--dht-bootstrap", options.dht_nodes, "HOST:PORT",
               "Also check this DHT node; repeatable");
     add_endpoints(
         command, "--listen", options.listen,

@@ -5,12 +5,10 @@
 #include "client/commands/commands.hpp"
 #include "client/commands/fleet_join.hpp"
 #include "client/commands/options.hpp"
-#include "client/join/local_tracker.hpp"
 #include "client/output/audit_report.hpp"
 #include "client/output/fleet_report.hpp"
 #include "client/output/host_table_report.hpp"
 #include "client/output/print.hpp"
-#include "common/text/parse_json.hpp"
 
 namespace shoal::client {
 namespace {
@@ -72,35 +70,32 @@ remote::FleetReplies run_fleet_action(const FleetOptions& options) {
 }
 
 void run_join(const FleetOptions& options) {
-    if (!options.torrents.empty())
+    if (!options.torrents.empty() && options.action != "verify")
         throw Error(ExitCode::kUsage, options.torrents.front(), "unexpected argument",
                     "name hosts with --hosts, and channels with --follow");
     JoinCommand command = options.join;
-    command.request.leave = options.action == "leave";
+    command.request.action = options.action;
     command.request.directory = options.add.folder;
     command.request.force = options.command->count("--force") > 0;
     command.request.delete_content = options.delete_content;
+    command.request.torrents = options.torrents;
+    command.request.wait = options.wait;
+    command.follow.labels = options.add.labels;
     if (options.command->count("--parallel") > 0) command.launch.push.parallel = options.hosts.parallel;
-    join_or_leave(command, options.hosts.fleet, options.json);
-}
-
-/// Returns what the hosts have reported to the tracker.
-nlohmann::json reported_hosts(const remote::FleetHosts& hosts) {
-    nlohmann::json answer = parse_json(join::get_hosts(
-        hosts.tracker.empty() ? hosts.fleet.trackers({}) : std::vector{hosts.tracker}, hosts.fleet));
-    std::erase_if(answer.at("hosts").get_ref<nlohmann::json::array_t&>(), [&](const nlohmann::json& host) {
-        return (!hosts.sites.empty() && std::ranges::count(hosts.sites, host.value("zone", "")) == 0) ||
-               std::ranges::count(hosts.except, host.value("name", "")) > 0;
-    });
-    return answer;
+    run_through_logins(command, options.hosts, options.json);
 }
 
 void run_fleet(const FleetOptions& options) {
     refuse_strangers(*options.command, options);
+    if (options.action == "forget") return forget_hosts(options.torrents, options.hosts, options.json);
+    const bool uses_logins = !options.join.launch.hosts.empty() ||
+                             (options.hosts.rpc.addresses.empty() && options.hosts.tracker.empty() &&
+                              options.hosts.fleet.current());
+    if (options.action == "join" || options.action == "leave" || (options.action == "verify" && uses_logins))
+        return run_join(options);
     if (options.wait)
         return report_audit(audit(chosen_hosts(options.hosts), options.torrents, options.hosts.parallel),
                             options.json);
-    if (options.action == "join" || options.action == "leave") return run_join(options);
     const bool has_reports = options.action == "status" && options.torrents.empty() &&
                              options.hosts.rpc.addresses.empty() && options.hosts.fleet.current();
     if (has_reports && options.hosts.tracker.empty())
@@ -135,7 +130,7 @@ void add_fleet_host_options(CLI::App& command, remote::FleetHosts& hosts) {
         ->type_name("HOST")
         ->default_str("")
         ->group("Hosts");
-    add_value(command, "-t,--tracker,--announce", hosts.tracker, "URL",
+    add_value(command, "-t,--tracker", hosts.tracker, "URL",
               "Use the hosts that this tracker knows; pass its announce URL instead of --rpc");
     add_value(command, "--token-file", hosts.token_file, "FILE",
               "Read the token of --tracker from this file; without a fleet file, another machine's tracker "
@@ -188,9 +183,9 @@ std::vector<ActionHelp> fleet_actions() {
          "Recheck the content of torrents on every host",
          "TORRENT",
          torrent,
-         {"--wait"},
-         {},
-         "shoal fleet verify model.bin --wait --rpc @hosts.txt"},
+         {"--wait", "--hosts", "--sudo"},
+         {"--ssh-option", "--install-archive", "--remote-program", "--launcher", "--connect-timeout"},
+         "shoal fleet verify all --wait\nshoal fleet verify model.bin --wait --rpc @hosts.txt"},
         {"limit",
          "Set rate limits of torrents, or of each whole daemon",
          "[TORRENT]",
@@ -204,22 +199,35 @@ std::vector<ActionHelp> fleet_actions() {
                                    {"--rpc-auth", "--rpc-auth-file", "--rpc-token-file", "--rpc-port",
                                     "--token-file", "--parallel", "--host-timeout", "--fleet"});
     }
-    const std::vector<std::string> login{"--install-archive", "--remote-program",  "--launcher",
-                                         "--parallel",        "--connect-timeout", "--fleet"};
-    actions.push_back({"join",
-                       "Install shoal on hosts, start its daemon, and follow channels",
-                       "",
-                       "",
-                       {"--hosts", "--follow", "--dir", "--sudo", "--ssh-option", "--force", "--json"},
-                       login,
-                       "shoal fleet join --hosts 'gpu[1-64]' --follow llm/prod"});
-    actions.push_back({"leave",
-                       "Stop shoal on hosts, and remove it",
-                       "",
-                       "",
-                       {"--hosts", "--delete-content", "--dir", "--sudo", "--ssh-option", "--json"},
-                       login,
-                       "shoal fleet leave --hosts gpu7 --delete-content"});
+    std::vector<std::string> login{"--install-archive", "--remote-program", "--launcher", "--parallel",
+                                   "--connect-timeout", "--except",         "--fleet"};
+    actions.push_back(
+        {"leave",
+         "Stop shoal on hosts, and remove it",
+         "",
+         "",
+         {"--hosts", "--delete-content", "--stop-tracker", "--dir", "--sudo", "--ssh-option", "--json"},
+         login,
+         "shoal fleet leave --hosts gpu7 --delete-content"});
+    login.insert(login.end(), {"--to", "--place", "--check", "--on-switch", "--health", "--health-interval",
+                               "--hook-timeout", "--site"});
+    actions.insert(
+        actions.end() - 1,
+        {"join",
+         "Install or upgrade shoal on hosts, start its daemon, and follow channels",
+         "",
+         "",
+         {"--hosts", "--follow", "--label", "--dir", "--sudo", "--ssh-option", "--force", "--json"},
+         login,
+         "shoal fleet join --hosts 'gpu[1-64]' --follow llm/prod\n"
+         "shoal fleet join    # upgrades the tracker and all of its hosts"});
+    actions.push_back({"forget",
+                       "Make the tracker forget hosts that are gone",
+                       "HOST",
+                       "Names such as 'gpu[01-64]', or ids",
+                       {"--json"},
+                       {"--fleet"},
+                       "shoal fleet forget gpu7"});
     return actions;
 }
 
@@ -252,13 +260,18 @@ void setup_fleet(CLI::App& app) {
     {
         const OptionGroup group(command, "For join");
         add_value(command, "--hosts", options.join.launch.hosts, "HOSTS",
-                  "Hosts such as 'gpu[01-64],other', or @FILE; repeatable");
+                  "Hosts such as 'gpu[01-64],other', or @FILE; repeatable. The default is all that the "
+                  "tracker knows, except for leave");
         add_value(command, "--follow", options.join.request.channels, "CHANNEL",
                   "Follow this channel, which is created if necessary; repeatable");
+        add_follow_options(command, options.join.follow);
         add_login_options(command, options.join.launch);
+        command.add_flag("--stop-tracker", options.join.stops_tracker,
+                         "Then stop the tracker on this machine");
     }
     CLI::Option* const force = command.get_option("--force");
-    force->description(force->get_description() + ". For join: replace the file of another fleet");
+    force->description(force->get_description() +
+                       ". For join: replace another fleet, a newer version or a missing disk");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);
     command.footer(

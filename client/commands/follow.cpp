@@ -67,13 +67,7 @@ void add_hook(CLI::App& command, const std::string& name, std::optional<std::str
 
 }  // namespace
 
-void setup_follow(CLI::App& app) {
-    auto [command, options] =
-        add_command(app, "follow", "Follow a channel's releases, or list the followed channels", run_follow);
-    command.add_option(
-        "CHANNEL", options.channel,
-        "The channel file, or the channel's name; a name works if it is already followed or NAME.channel is "
-        "in the current directory. For a followed channel, only the given options change");
+void add_follow_options(CLI::App& command, FollowOptions& options) {
     add_value(command, "--to", options.to, "DIR",
               "Directory for the releases; its entry 'current' is the active release");
     command
@@ -98,6 +92,16 @@ void setup_follow(CLI::App& app) {
                  "Kill a program that runs longer than this, and count it as failed. After a switch, "
                  "--health also has this long to pass for the first time")
         ->default_str("1m");
+}
+
+void setup_follow(CLI::App& app) {
+    auto [command, options] =
+        add_command(app, "follow", "Follow a channel's releases, or list the followed channels", run_follow);
+    command.add_option(
+        "CHANNEL", options.channel,
+        "The channel file, or the channel's name; a name works if it is already followed or NAME.channel is "
+        "in the current directory. For a followed channel, only the given options change");
+    add_follow_options(command, options);
     add_value(command, "--label", options.labels, "WORD",
               "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
               "ones, and '' removes them");

@@ -62,7 +62,7 @@ void setup_get(CLI::App& app) {
         ->default_str(".");
     add_value(command, "--files", download.files, "GLOB",
               "Download only the files that match; repeatable. Examples: '*.json', 'train/*'");
-    add_value(command, "--tracker,--announce", download.trackers, "URL", "Also use this tracker; repeatable");
+    add_value(command, "--tracker", download.trackers, "URL", "Also use this tracker; repeatable");
     add_duration(command, "--seed-for", download.goals.seed_for,
                  "Seed for this long after the download; 0 exits at once. By default it seeds while peers "
                  "need data, for at most the download's duration or 10s, whichever is longer");

@@ -18,6 +18,7 @@ struct InitOptions {
     bool retire_secrets = false;
     bool replace_tokens = false;
     std::string admit;
+    std::string publisher;
     std::string revoke;
     std::optional<bool> tls;
     bool json = false;
@@ -42,17 +43,21 @@ std::optional<std::string> change_fleet(const InitOptions& options, const std::f
     if (!options.admit.empty())
         return fmt::format("The client is admitted. Its announce URL is in {}.\n{}.\n",
                            admit_client(path, options.admit).string(), kDistribute);
+    if (!options.publisher.empty())
+        return fmt::format(
+            "Created {}, with which a job can only publish.\nA tracker on another machine needs a "
+            "new copy of {}.\n",
+            add_publisher(path, options.publisher).string(), path.string());
     if (options.tls && options.trackers.empty() && std::filesystem::exists(path)) {
         set_fleet_tls(path, *options.tls);
-        return fmt::format(
-            "{}\n{}. Hosts with the old file cannot connect to those with the new one.\n",
-            *options.tls ? "Peer connections now use TLS. The trackers and hosts need a version after 0.2.0."
-                         : "Peer connections no longer use TLS.",
-            kDistribute);
+        return fmt::format("{}\n{}. Hosts with the old file cannot connect to those with the new one.\n",
+                           *options.tls ? "The fleet now uses TLS."
+                                        : "The fleet now sends its content and tokens in plain text.",
+                           kDistribute);
     }
     if (options.revoke.empty()) return std::nullopt;
-    revoke_client(path, options.revoke);
-    return fmt::format("The client is no longer admitted.\n{}.\n", kDistribute);
+    revoke(path, options.revoke);
+    return fmt::format("{} is no longer admitted.\n{}.\n", options.revoke, kDistribute);
 }
 
 std::string first_steps(const std::filesystem::path& path) {
@@ -81,7 +86,7 @@ void run_init(const InitOptions& options) {
     if (!report) {
         const std::vector<std::string> trackers =
             options.trackers.empty() ? std::vector{own_tracker_url()} : options.trackers;
-        create_fleet(std::filesystem::absolute(path), trackers, options.tls.value_or(false));
+        create_fleet(std::filesystem::absolute(path), trackers, options.tls.value_or(true));
         for (const std::string& tracker : trackers)
             if (is_loopback_tracker(tracker))
                 print_warning(
@@ -111,25 +116,28 @@ void setup_init(CLI::App& app) {
     auto [command, options] =
         add_command(app, "init", "Create or change a fleet file, which keeps outsiders out", run_init);
     std::vector<CLI::Option*> actions{
-        add_value(command, "-t,--tracker,--announce", options.trackers, "URL",
+        add_value(command, "-t,--tracker", options.trackers, "URL",
                   "Create a fleet with this tracker; repeatable. The default is port 6969 of this machine")};
     add_value(command, "-o,--output", options.directory, "DIR",
               "Directory of fleet.toml and operator/; default: that of SHOAL_FLEET, else /etc/shoal, or "
               "~/.config/shoal if you may not write there")
         ->check(not_empty());
-    actions.push_back(command
-                          .add_flag_function(
-                              "--tls,!--no-tls",
-                              [&tls = options.tls](std::int64_t count) { tls = count > 0; },
-                              "Encrypt the peer connections of a new or an existing fleet")
-                          ->configurable(false));
+    actions.push_back(
+        command
+            .add_flag_function(
+                "--tls,!--no-tls", [&tls = options.tls](std::int64_t count) { tls = count > 0; },
+                "Whether a new or an existing fleet encrypts its connections; it does by default")
+            ->configurable(false));
     for (CLI::Option* change :
          {command.add_flag("--add-secret", options.add_secret, "Add a new secret, which starts a rotation"),
           command.add_flag("--retire-secrets", options.retire_secrets, "Remove all secrets but the newest"),
           command.add_flag("--replace-tokens", options.replace_tokens, "Replace the admin and read tokens"),
           add_value(command, "--admit", options.admit, "NAME=ADDRESS", "Admit a standard BitTorrent client")
               ->check(not_empty()),
-          add_value(command, "--revoke", options.revoke, "NAME", "Remove an admitted client")
+          add_value(command, "--publish-token", options.publisher, "NAME",
+                    "Make a token that can only publish")
+              ->check(not_empty()),
+          add_value(command, "--revoke", options.revoke, "NAME", "Remove such a client or token")
               ->check(not_empty())}) {
         change->configurable(false);
         for (CLI::Option* other : actions) change->excludes(other);

@@ -76,6 +76,10 @@ CLI::Validator known_word(const std::string& kind, const std::vector<std::string
 void add_priority_option(CLI::App& command, std::optional<int>& priority);
 /// --down and --up.
 void add_limit_options(CLI::App& command, remote::RateLimits& limits);
+struct FollowOptions;
+/// Those that `fleet join` has too, except --label.
+void add_follow_options(CLI::App& command, FollowOptions& options);
+
 /// How a daemon treats new torrents.
 void add_torrent_options(CLI::App& command, remote::AddOptions& options);
 

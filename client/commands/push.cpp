@@ -321,7 +321,7 @@ void setup_push(CLI::App& app) {
 void setup_push_agent(CLI::App& app) {
     CLI::App* command = app.add_subcommand("push-agent", "The part of 'shoal push' that runs on each host");
     command->add_option("VERSION", "Version of the protocol on standard input and output")
-        ->check(CLI::Range(push::kProtocolVersion, push::kAgentRevision))
+        ->check(CLI::IsMember({push::kProtocolVersion}))
         ->required();
     command->callback(push::run_agent);
 }

@@ -11,19 +11,18 @@ namespace shoal::client {
 void choose_network(const PushCommand& command, push::PushOptions& options) {
     const SessionProfile& profile = command.common.profile;
     const std::uint16_t port = options.network.port;
-    const int used = port == 0 ? kDefaultPort : port;
-    if (profile.first_extra_port != 0 && used >= profile.first_extra_port &&
-        used < profile.first_extra_port + network_threads(profile))
-        throw Error(ExitCode::kUsage, "--extra-ports",
-                    fmt::format("the range includes the hosts' port {}", used), "choose another first port");
     options.listen = profile.listen;
     options.network = {profile.network,          profile.encryption,      profile.limit_up,
                        profile.limit_down,       profile.network_threads, port,
                        profile.first_extra_port, profile.peers_from};
     options.network.zone = profile.zone;
-    options.network.tls = command.tls.value_or(false);
+    options.network.tls = command.tls.value_or(profile.encryption != Encryption::kOff);
     options.network.yields = profile.yields;
-    options.network.automatic_tls = !command.tls && profile.encryption != Encryption::kOff;
+    const int used = port == 0 ? kDefaultPort : port;
+    if (profile.first_extra_port != 0 && used >= profile.first_extra_port &&
+        used < profile.first_extra_port + network_threads(push::closed_profile(options.network, "")))
+        throw Error(ExitCode::kUsage, "--extra-ports",
+                    fmt::format("the range includes the hosts' port {}", used), "choose another first port");
 }
 
 /// A push finds its own peers and has its own key, so only some of the common options apply.
@@ -46,14 +45,11 @@ void add_push_network_options(CLI::App& command, PushCommand& options) {
             "Transfer only between addresses in this network; repeatable. This chooses one of several "
             "networks");
     CLI::Option* const encryption = command.get_option("--encryption");
-    encryption->description(
-        "required uses TLS, but only RC4 obfuscation without authentication for hosts that are too old for "
-        "it; off uses neither");
+    encryption->description("off is the same as --no-tls");
     command
         .add_flag_function(
             "--tls,!--no-tls", [&tls = options.tls](std::int64_t count) { tls = count > 0; },
-            "Encrypt and authenticate the transfer with TLS, or fail; by default TLS is used if a machine "
-            "has a public address")
+            "Whether the transfer is encrypted; it is by default")
         ->group(encryption->get_group());
     add_value(command, "--port", options.push.network.port, "PORT",
               "TCP port on which the hosts accept peers; by default 6881 or a free one")

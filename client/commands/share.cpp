@@ -185,8 +185,7 @@ void setup_share(CLI::App& app) {
             "The file, directory or URL to share; an hf://, s3:// or http(s):// URL is downloaded into "
             "the current directory first")
         ->required();
-    add_value(command, "-t,--tracker,--announce", options.trackers, "URL",
-              "Announce URL of a tracker; repeatable");
+    add_value(command, "-t,--tracker", options.trackers, "URL", "Announce URL of a tracker; repeatable");
     add_value(command, "-w,--web-seed", options.create.web_seeds, "URL",
               "URL that serves the same content (BEP 19); repeatable");
     add_value(

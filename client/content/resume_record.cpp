@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/content/record_frame.hpp"
+#include "common/text/bit_field.hpp"
 
 namespace shoal::client {
 namespace {
@@ -10,7 +11,6 @@ namespace {
 using nlohmann::json;
 
 constexpr RecordFrame kResumeFrame{"shoal resume 2\n", RecordFrame::Checksum::kBinary};
-constexpr RecordFrame kFirstResumeFrame{"shoal resume 1\n", RecordFrame::Checksum::kBinary};
 
 json::binary_t to_binary(std::string_view text) {
     return json::binary_t({text.begin(), text.end()});
@@ -19,21 +19,6 @@ json::binary_t to_binary(std::string_view text) {
 std::string from_binary(const json& value) {
     const auto& bytes = value.get_binary();
     return {bytes.begin(), bytes.end()};
-}
-
-std::string pack_bits(const std::vector<bool>& bits) {
-    std::string bytes((bits.size() + 7) / 8, '\0');
-    for (std::size_t i = 0; i < bits.size(); ++i) {
-        if (bits[i]) bytes[i / 8] = static_cast<char>(bytes[i / 8] | (0x80 >> (i % 8)));
-    }
-    return bytes;
-}
-
-std::vector<bool> unpack_bits(std::string_view bytes, std::size_t count) {
-    std::vector<bool> bits(count);
-    if (bytes.size() != (count + 7) / 8) throw std::invalid_argument("bits");
-    for (std::size_t i = 0; i < count; ++i) bits[i] = (bytes[i / 8] & (0x80 >> (i % 8))) != 0;
-    return bits;
 }
 
 }  // namespace
@@ -65,9 +50,8 @@ std::string encode_resume_record(const ResumeRecord& record) {
 }
 
 std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
-    const bool is_first = bytes.starts_with(kFirstResumeFrame.title);
     try {
-        const json body = (is_first ? kFirstResumeFrame : kResumeFrame).decode(bytes);
+        const json body = kResumeFrame.decode(bytes);
         ResumeRecord record;
         record.have = unpack_bits(from_binary(body.at("have")), body.at("pieces").get<std::size_t>());
         record.swarm_state = from_binary(body.at("swarm_state"));
@@ -78,10 +62,8 @@ std::optional<ResumeRecord> decode_resume_record(std::string_view bytes) {
                 record.stamps.push_back(FileStamp{stamp.at(0), stamp.at(1), stamp.at(2), stamp.at(3)});
             }
         }
-        // The first records of version 1 lack it.
-        record.file_choices = body.value("file_choices", std::vector<std::int8_t>());
-        record.stopped = is_first ? !record.stamps.empty() : body.at("stopped").get<bool>();
-        if (is_first) return record;
+        body.at("file_choices").get_to(record.file_choices);
+        record.stopped = body.at("stopped").get<bool>();
         record.boot = from_binary(body.at("boot"));
         record.unchecked = unpack_bits(from_binary(body.at("unchecked")), record.have.size());
         record.layout = from_binary(body.at("layout"));

@@ -9,6 +9,7 @@
 #include "client/daemon/loop_queue.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/base/version.hpp"
 #include "common/http/server.hpp"
 #include "common/net/daemon_sockets.hpp"
 #include "common/net/socket_address.hpp"
@@ -107,12 +108,12 @@ ControlServer::ControlServer(const ControlOptions& options, LoopQueue& loop, Eng
 
 void ControlServer::open_rpc_server(const ControlOptions& options) {
     const bool is_default = options.is_default && !has_default_daemon(options.rules.owner);
-    const std::string socket =
-        unix_socket_.empty() ? new_daemon_socket_name(is_default) : unix_socket_.string();
+    const std::string socket = new_daemon_socket_name(is_default);
     if (unix_socket_.has_parent_path()) make_directories(unix_socket_.parent_path());
     http::ServerOptions rpc = server_options();
     rpc.listen = options.listen;
     rpc.listen_paths = {socket};
+    if (!unix_socket_.empty()) rpc.listen_paths.emplace_back(unix_socket_);
     rpc.body_limit_of = [this](const http::Request& q) { return body_limit(q); };
     // Who is not let in hears that, and not how large a body may be.
     rpc.on_refusal = [this](const http::Request& q, http::Response& a) {
@@ -197,6 +198,7 @@ void ControlServer::answer(const http::Request& request, http::Response& respons
     const GateRules rules = rules_for(request);
     const GateRequest asked = gate_request_with_user(request, rules);
     if (is_rpc_path(request.path)) {
+        response.headers.emplace_back(kVersionField, version());
         const GateVerdict verdict = judge_rpc(rules, asked);
         const bool only_waits = verdict.may_wait && verdict.status != 409 && asked.user;
         if (verdict.status != 200 && !only_waits) return refuse(verdict, rules, true, response);

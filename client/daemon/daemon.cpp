@@ -98,7 +98,6 @@ HookJob hook_job(const std::string& command, std::chrono::milliseconds time_limi
     facts.id = torrent.number;
     facts.error = torrent.trouble_text;
     job.environment = hook_variables(facts);
-    job.environment.merge(old_hook_variables(facts));
     return job;
 }
 
@@ -171,6 +170,7 @@ class Daemon::Parts {
         log::info("stopping");
         if (mirror_) finish_pulls(next_tick);
         finish();
+        if (!mirror_ && !options_.must_restart()) channels_.report_departure();
     }
 
   private:

@@ -26,7 +26,6 @@ struct Census {
     std::map<std::string_view, std::uint64_t> states{
         {"stopped", 0}, {"checking", 0}, {"downloading", 0}, {"seeding", 0}};
     std::map<std::string_view, std::uint64_t> reasons;
-    std::uint64_t failed = 0;
     std::uint64_t stalled = 0;
     std::uint64_t peers = 0;
     std::uint64_t left = 0;
@@ -39,7 +38,6 @@ Census count(const std::vector<TorrentView>& torrents) {
     for (const TorrentView& view : torrents) {
         ++census.states[state_name(view.state)];
         if (view.trouble_reason != TroubleReason::kNone) ++census.reasons[name_of(view.trouble_reason)];
-        if (view.trouble == TroubleKind::kLocal) ++census.failed;
         if (view.stalled) ++census.stalled;
         census.peers += static_cast<std::uint64_t>(std::max(0, view.peers));
         census.left += view.left;
@@ -119,7 +117,6 @@ void write_session(const SessionStats& stats, Page& page) {
 void write_census(const Census& census, Page& page) {
     page.metric("shoal_torrents", "gauge", "Torrents by state.");
     for (const auto& [state, number] : census.states) page.sample({{"state", state}}, number);
-    page.gauge("shoal_torrents_failed", "Torrents that stopped because of an error.", census.failed);
     page.metric("shoal_torrents_in_trouble", "gauge",
                 "Torrents with an error, by cause; every error except a tracker error stops the torrent.");
     for (const auto& [reason, number] : census.reasons) page.sample({{"reason", reason}}, number);

@@ -157,9 +157,8 @@ std::vector<Check> examine(const DoctorOptions& options) {
     std::vector<std::int64_t> clocks;
     std::vector<Check> trackers;
     for (const std::string& url : subject.trackers) {
-        const TrackerCheck tracker =
-            fleet ? check_fleet_tracker(url, fleet->announce_url(url), subject.info_hash, sources)
-                  : check_tracker(url, subject.info_hash, strangers, sources);
+        const TrackerCheck tracker = fleet ? check_fleet_tracker(url, *fleet, subject.info_hash, sources)
+                                           : check_tracker(url, subject.info_hash, strangers, sources);
         trackers.push_back(tracker.check);
         if (const auto proxy = check_tracker_proxy(url, options.fleet)) trackers.push_back(*proxy);
         if (tracker.clock) clocks.push_back(*tracker.clock);

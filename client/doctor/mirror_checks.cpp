@@ -18,9 +18,6 @@ Check check_upstream(const std::string& mirror, const remote::MirrorUpstream& up
     try {
         const fetch::HttpHead head = fetch::send(request, {});
         if (head.status == 200) return {name, Check::State::kOk, upstream.url + " answers the mirror", ""};
-        if (head.status == 404)
-            return {name, Check::State::kWarn, "not checked: the daemon has an older version",
-                    "restart the daemon"};
         why = head.fields.contains("x-error-message") ? head.field("x-error-message") : head.reason;
     } catch (const fetch::TransferError& failure) {
         why = failure.detail;

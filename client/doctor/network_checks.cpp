@@ -68,7 +68,7 @@ bool accepts_connection(const std::string& url, const SourceAddress& source) {
 }
 
 TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers,
-                        const SourceAddress& source) {
+                        const std::string& fleet_authorities, const SourceAddress& source) {
     // libcurl binds a request to an address, but not also to a device.
     if (!source.device.empty() && !accepts_connection(url, source))
         return {{"tracker " + url, State::kFail, "accepts no connection" + source.note(), kUnreachable},
@@ -79,6 +79,7 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
     request.route = fetch::Route::kDirect;
     if (source.address) request.source = source.address->to_string();
     request.timeout = kTimeout;
+    request.fleet_authorities = fleet_authorities;
     request.compressed = true;  // as a download asks it
     fetch::HttpAnswer answer;
     fetch::HttpSink sink;
@@ -94,6 +95,8 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
         if (failure.kind == fetch::TransferError::Kind::kTooManyRedirects)
             result.check = {result.check.name, State::kFail, client::http_refusal(302, "302 Found"),
                             "use the final URL of the redirects"};
+        else if (!failure.handshake_advice.empty())
+            result.check = {result.check.name, State::kFail, failure.detail, failure.handshake_advice};
         else
             result.check = {result.check.name, State::kFail,
                             fetch::with_proxy_note(failure.detail, request.route, url) + source.note(),
@@ -173,10 +176,10 @@ TrackerCheck check_udp(const std::string& url, const Sources& sources) {
 
 /// Returns the result of the first source that reaches the tracker, or else the first failure.
 TrackerCheck check_http(const std::string& url, const std::string& info_hash, bool strangers,
-                        const Sources& sources) {
+                        const std::string& fleet_authorities, const Sources& sources) {
     std::optional<TrackerCheck> first;
     for (const SourceAddress& source : sources) {
-        TrackerCheck result = check_http(url, info_hash, strangers, source);
+        TrackerCheck result = check_http(url, info_hash, strangers, fleet_authorities, source);
         if (result.check.advice != kUnreachable) return result;
         if (!first) first = std::move(result);
     }
@@ -186,10 +189,10 @@ TrackerCheck check_http(const std::string& url, const std::string& info_hash, bo
 }  // namespace
 
 TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers,
-                           const Sources& sources) {
+                           const Sources& sources, const std::string& fleet_authorities) {
     try {
         if (url.starts_with("udp://")) return check_udp(url, sources);
-        if (fetch::is_http(url)) return check_http(url, info_hash, strangers, sources);
+        if (fetch::is_http(url)) return check_http(url, info_hash, strangers, fleet_authorities, sources);
     } catch (const Error& error) {
         return {{"tracker " + url, State::kFail, error.what(), kUnreachable}, std::nullopt};
     }
@@ -197,14 +200,16 @@ TrackerCheck check_tracker(const std::string& url, const std::string& info_hash,
             std::nullopt};
 }
 
-TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_with_key,
+TrackerCheck check_fleet_tracker(const std::string& url, const fleet::Fleet& fleet,
                                  const std::string& info_hash, const Sources& sources) {
+    const std::string url_with_key = fleet.announce_url(url);
     const std::string name = "tracker " + url;
     if (url_with_key.empty())
         return {
             {name, State::kWarn, "not used: it is not in the fleet file", "use one of the fleet's trackers"},
             std::nullopt};
-    TrackerCheck result = check_tracker(url_with_key, info_hash, false, sources);
+    TrackerCheck result =
+        check_tracker(url_with_key, info_hash, false, sources, fleet.authorities_for(url_with_key));
     result.check.name = name;
     result.check.found = without_url_secrets(result.check.found);
     const auto is_refused = [](const TrackerCheck& one) {

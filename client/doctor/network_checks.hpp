@@ -27,11 +27,10 @@ using Sources = std::vector<SourceAddress>;
 /// @param info_hash  40 hex digits; empty: of no torrent, and a refusal of it is no fault
 /// @param strangers  libtorrent's rule against forged requests holds, as with --profile internet
 TrackerCheck check_tracker(const std::string& url, const std::string& info_hash, bool strangers,
-                           const Sources& sources);
+                           const Sources& sources, const std::string& fleet_authorities = {});
 
 /// The same in a fleet, whose trackers must accept this host's key and refuse announces without one.
-/// @param url_with_key  see Fleet::announce_url()
-TrackerCheck check_fleet_tracker(const std::string& url, const std::string& url_with_key,
+TrackerCheck check_fleet_tracker(const std::string& url, const fleet::Fleet& fleet,
                                  const std::string& info_hash, const Sources& sources);
 
 /// One request to the tracker's API through SHOAL_PROXY, as channels send them. Nothing without that proxy.

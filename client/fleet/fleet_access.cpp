@@ -49,6 +49,7 @@ void FleetAccess::authorize(fetch::HttpRequest& request) const {
         return;
     }
     request.redirects = false;
+    request.fleet_authorities = fleet->authorities_for(request.url);
     request.route = fetch::Route::kTrackerApi;
     const auto is_authorization = [](const std::string& line) { return line.starts_with("Authorization:"); };
     if (std::ranges::none_of(request.headers, is_authorization))
@@ -69,6 +70,7 @@ MembershipSource FleetAccess::membership() const {
         for (const fleet::StandardClient& client : fleet->file().clients)
             result.admitted.push_back(client.address);
         result.announce_url = [fleet](const std::string& url) { return fleet->announce_url(url); };
+        result.tracker_authorities = [fleet](const std::string& url) { return fleet->authorities_for(url); };
         result.trackers = fleet->file().trackers;
         result.tls = fleet->file().tls;
         result.version = fleet->version();

@@ -37,8 +37,9 @@ class FleetAccess {
         return watched().claim(mark, state, alternative);
     }
 
-    /// A request to the API of one of the fleet's trackers gets the current token, unless it has another, and
-    /// follows no redirect. Throws Error (kNoPeer) for the API of a tracker outside the fleet.
+    /// A request to the API of one of the fleet's trackers gets the current token, unless it has another,
+    /// uses the fleet's TLS, and follows no redirect. Throws Error (kNoPeer) for the API of a tracker outside
+    /// the fleet.
     void authorize(fetch::HttpRequest& request) const;
     [[nodiscard]] fetch::Authorize authorizer() const {
         return std::bind_front(&FleetAccess::authorize, *this);

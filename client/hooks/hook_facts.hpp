@@ -28,9 +28,6 @@ using HookVariables = std::map<std::string, std::string>;
 /// "SHOAL_HOOK_NAME" and so on; what is not known is not there.
 HookVariables hook_variables(const HookFacts& facts);
 
-/// The same facts under the names that version 0.1 of the daemon had for them.
-HookVariables old_hook_variables(const HookFacts& facts);
-
 /// Our environment with these variables, each once. The facts of a hook that started us are not passed on.
 std::vector<std::string> environment_with(const HookVariables& variables);
 

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "client/join/host_record.hpp"
 #include "client/join/installed_copy.hpp"
 #include "client/receive/staging/staging_folder.hpp"
 #include "client/receive/update/directories.hpp"
@@ -82,9 +83,7 @@ void find_unfinished(const fs::path& directory, int levels, std::vector<StoredIt
 
 void add_programs(std::vector<StoredItem>& items) {
     std::string records;
-    std::error_code error;
-    for (const fs::directory_entry& host : fs::directory_iterator(joined_hosts_directory(), error))
-        records += read_file(host, 1 << 20);
+    for (const HostRecord& host : HostRecord::load_joined(records_directory())) records += host.program;
     for (const InstalledCopy& copy : installed_copies()) {
         const bool is_service = records.find(copy.path.filename().string()) != std::string::npos;
         items.push_back({"program", copy.path, 0,

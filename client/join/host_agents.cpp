@@ -8,6 +8,7 @@
 #include "client/push/relay/installer.hpp"
 #include "common/posix/open_files.hpp"
 #include "common/text/dump_json.hpp"
+#include "common/text/parse_json.hpp"
 
 namespace shoal::client::join {
 
@@ -110,9 +111,9 @@ class HostAgents {
         results_[host].warnings.push_back(warning.message);
     }
     void handle(std::size_t host, const push::Failed& failure) { fail(host, failure); }
-    void handle(std::size_t host, const push::Done& done) {
+    void handle(std::size_t host, const push::FleetResult& result) {
         hosts_[host].state = HostState::kDone;
-        results_[host].directory = done.path;
+        parse_json(result.json).get_to(results_[host].answer);
     }
     template <class Message>
     void handle(std::size_t host, const Message& message) {
@@ -128,7 +129,7 @@ class HostAgents {
     push::Logins logins_{options_.launcher, options_.hosts.size(), stop_};
     push::HostConnections& connections_ = logins_.connections();
     push::Broadcasts broadcasts_{connections_, {}, wake_};
-    push::Installer installer_{options_.launcher.install_archives, wake_, ArchiveContent::kAll};
+    push::Installer installer_{options_.launcher.install_archives, wake_, ArchiveContent::kDaemon};
     push::Launches launches_{options_,         hosts_,          connections_,
                              logins_.poller(), logins_.steps(), std::bind_front(&HostAgents::fail, this)};
 };

@@ -13,11 +13,11 @@ namespace shoal::client::join {
 struct HostResult {
     std::string name;
     std::optional<push::Failed> failure{};
-    std::string directory{};  ///< of its content, after a join
+    HostAnswer answer{};
     std::vector<std::string> warnings{};
 };
 
-/// Logs in to all hosts as a push does, installs shoal where it is missing or was installed in this way, and
+/// Logs in to all hosts as a push does, installs shoal unless they have this version in their PATH, and
 /// has each carry out the request. A failed host does not stop the others. Throws Error.
 /// @param options  only its hosts, its launcher and `parallel` count
 std::vector<HostResult> run_on_hosts(push::PushOptions options, const HostRequest& request,

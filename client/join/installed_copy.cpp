@@ -40,10 +40,6 @@ fs::path install_directory() {
     return user_directory("XDG_DATA_HOME", ".local/share") / "shoal";
 }
 
-fs::path joined_hosts_directory() {
-    return user_directory("XDG_CONFIG_HOME", ".config") / "shoal/joined";
-}
-
 bool runs_installed_copy() {
     std::error_code error;
     return fs::equivalent(archive_of("/proc/self").parent_path(), install_directory(), error);

@@ -20,7 +20,4 @@ struct InstalledCopy {
 /// Returns the copies that `fleet join` and `push --install` have installed for this user.
 std::vector<InstalledCopy> installed_copies();
 
-/// Each host that has joined with this home has a file here, which names the program that it runs.
-std::filesystem::path joined_hosts_directory();
-
 }  // namespace shoal::client::join

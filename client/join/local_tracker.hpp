@@ -1,20 +1,23 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "client/fleet/fleet_access.hpp"
 
+/// The tracker of a fleet on this machine. The functions throw Error.
 namespace shoal::client::join {
 
-/// Starts the fleet's tracker if it is to run on this machine and does not. Throws Error unless some tracker
-/// answers in the end.
-/// @return the URL of the one that it has started
-std::optional<std::string> ensure_tracker(const FleetAccess& fleet,
-                                          const std::function<void(const std::string&)>& warn);
+/// Starts it if it is to run here, or restarts it with this version. Throws unless some tracker answers in
+/// the end, and none is too old.
+/// @return what it has done; may be empty
+std::string ensure_tracker(const FleetAccess& fleet, const std::function<void(const std::string&)>& warn);
 
-/// Returns the answer to GET /api/v1/hosts of the first of these trackers that gives one. Throws Error.
+/// Stops it for good, and keeps its database.
+/// @return what it has done
+std::string stop_tracker(const FleetAccess& fleet);
+
+/// Returns the answer to GET /api/v1/hosts of the first of these trackers that gives one.
 std::string get_hosts(const std::vector<std::string>& trackers, const FleetAccess& fleet);
 
 }  // namespace shoal::client::join

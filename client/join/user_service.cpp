@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <thread>
@@ -11,13 +12,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "client/join/host_record.hpp"
 #include "common/base/env_variable.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/child_process.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
-#include "common/posix/machine_name.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/run_program.hpp"
-#include "common/posix/user_directories.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client::join {
@@ -28,10 +30,6 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kUnitHeader = "# Written by 'shoal fleet join'. Put your changes in a drop-in.\n";
 constexpr std::size_t kMaxServiceText = 1 << 20;
-
-std::string text_or_nothing(const fs::path& path) {
-    return fs::exists(path) ? read_file(path, kMaxServiceText) : "";
-}
 
 /// One word of a unit's command line.
 std::string unit_word(std::string_view text) {
@@ -44,9 +42,17 @@ std::string unit_word(std::string_view text) {
     return word + '"';
 }
 
-void require_success(const std::vector<std::string>& command, const std::string& advice) {
-    if (!succeeds(command))
-        throw Error(ExitCode::kFailed, fmt::format("{}", fmt::join(command, " ")), "failed", advice);
+ProgramResult run_briefly(std::vector<std::string> command) try {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+    return run_program(std::move(command), kMaxServiceText,
+                       [deadline] { return std::chrono::steady_clock::now() > deadline; });
+} catch (const std::system_error& failure) {
+    return {EXIT_FAILURE, {}, failure.what()};
+}
+
+std::string last_line(std::string_view text) {
+    text = trimmed(text);
+    return std::string(text.substr(text.rfind('\n') + 1));
 }
 
 std::string user_name() {
@@ -55,34 +61,65 @@ std::string user_name() {
 
 }  // namespace
 
-bool succeeds(std::vector<std::string> command) try {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
-    return run_program(std::move(command), kMaxServiceText, [deadline] {
-               return std::chrono::steady_clock::now() > deadline;
-           }).exit_code == 0;
-} catch (const std::system_error&) {
-    return false;
+std::optional<std::string> output_of(std::vector<std::string> command) {
+    ProgramResult result = run_briefly(std::move(command));
+    return result.exit_code == 0 ? std::optional(std::move(result.output)) : std::nullopt;
+}
+
+void require_success(const std::vector<std::string>& command, const std::string& advice) {
+    const ProgramResult result = run_briefly(command);
+    if (result.exit_code == 0) return;
+    const std::string why = last_line(result.errors);
+    if (why.starts_with("shoal: ")) throw Error(ExitCode::kUsage, why.substr(why.find(' ') + 1), advice);
+    throw Error(ExitCode::kFailed, fmt::format("{}", fmt::join(command, " ")), why.empty() ? "failed" : why,
+                advice);
+}
+
+int replace_process(std::vector<std::string> command) {
+    const std::vector<char*> words = pointers_to(command);
+    ::execv(words[0], words.data());
+    return errno;
 }
 
 bool has_system_unit(const std::string& name) {
-    return fs::exists("/run/systemd/system") && succeeds({"systemctl", "cat", name + ".service"});
+    return fs::exists("/run/systemd/system") && output_of({"systemctl", "cat", name + ".service"});
 }
 
-void start_system_unit(const std::string& name) {
-    require_success({"systemctl", "enable", "--now", name + ".service"}, "see 'journalctl -u " + name + "'");
+void control_system_unit(std::vector<std::string> verb, const std::string& name) {
+    verb.insert(verb.begin(), "systemctl");
+    verb.push_back(name + ".service");
+    require_success(verb, "see 'journalctl -u " + name + "'");
 }
 
 fs::path UserService::file(const char* extension) const {
-    return state_ / fmt::format("{}@{}{}", name_, machine_name(), extension);
+    return state_ / fmt::format("{}@{}{}", name_, machine_, extension);
 }
 
 fs::path UserService::unit_file() const {
-    return user_directory("XDG_CONFIG_HOME", ".config") / "systemd/user" / (name_ + ".service");
+    const auto variables = fs::exists("/run/systemd/system")
+                               ? output_of({"systemctl", "--user", "show-environment"})
+                               : std::nullopt;
+    if (!variables) return {};
+    // systemd reads no profile, so XDG_CONFIG_HOME counts only if it has the variable itself.
+    const fs::path ours = env_variable({"XDG_CONFIG_HOME"});
+    const bool has_ours = ours.is_absolute() && std::ranges::count(split_at(*variables, '\n'),
+                                                                   "XDG_CONFIG_HOME=" + ours.string()) > 0;
+    return (has_ours ? ours : fs::path(env_variable({"HOME"})) / ".config") / "systemd/user" /
+           (name_ + ".service");
+}
+
+std::string UserService::started_command() const {
+    return text_or_nothing(file(".command"));
+}
+
+bool UserService::has_exited() const {
+    return fs::exists(file(".pid")) && !is_detached();
 }
 
 std::string UserService::log_advice() const {
-    return fs::exists(file(".pid")) ? "see " + file(".log").string()
-                                    : "see 'journalctl --user -u " + name_ + "'";
+    if (!fs::exists(file(".pid"))) return "see 'journalctl --user -u " + name_ + "'";
+    const std::string last = has_exited() ? output_of({"tail", "-n", "1", file(".log")}).value_or("") : "";
+    return last.empty() ? "see " + file(".log").string() : last_line(last);
 }
 
 bool UserService::is_detached() const {
@@ -91,28 +128,28 @@ bool UserService::is_detached() const {
 
 bool UserService::enable_linger() const {
     if (fs::is_regular_file(fs::path("/var/lib/systemd/linger") / user_name())) return true;
-    if (!succeeds({"loginctl", "--no-ask-password", "enable-linger"})) return false;
+    if (!output_of({"loginctl", "--no-ask-password", "enable-linger"})) return false;
     write_file_atomically(file(".linger"), "", Overwrite::kYes);
     return true;
 }
 
-std::string UserService::start(const std::vector<std::string>& command) const {
+std::string UserService::start() const {
     make_directories(state_);
     std::string line;
-    for (const std::string& word : command) line += (line.empty() ? "" : " ") + unit_word(word);
-    const bool has_changed = text_or_nothing(file(".command")) != line;
-    const bool has_systemd =
-        fs::exists("/run/systemd/system") && succeeds({"systemctl", "--user", "show-environment"});
+    for (const std::string& word : command_) line += (line.empty() ? "" : " ") + unit_word(word);
+    if (started_command() != line) {
+        stop();
+        write_file_atomically(file(".command"), line, Overwrite::kYes);
+    }
+    const fs::path unit = unit_file();
     // Without lingering, systemd would stop the unit when this login ends.
-    const bool uses_unit = has_systemd && enable_linger();
-    if (has_changed || uses_unit) stop_detached();
-    write_file_atomically(file(".command"), line, Overwrite::kYes);
-    if (uses_unit) {
-        start_unit(line, has_changed);
+    if (!unit.empty() && enable_linger()) {
+        stop_detached();
+        start_unit(unit, line);
         return {};
     }
-    start_detached(command);
-    if (!has_systemd)
+    start_detached();
+    if (unit.empty())
         return name_ +
                " will not survive a reboot, because this login has no systemd: run 'shoal fleet join' again "
                "after one";
@@ -122,34 +159,35 @@ std::string UserService::start(const std::vector<std::string>& command) const {
         name_, user_name());
 }
 
-void UserService::start_unit(const std::string& command_line, bool restart) const {
-    if (fs::exists(unit_file()) && !text_or_nothing(unit_file()).starts_with(kUnitHeader))
-        throw Error(ExitCode::kFileSystem, unit_file().string(), "exists, and is not replaced",
+void UserService::start_unit(const fs::path& unit, const std::string& command_line) const {
+    const std::string before = text_or_nothing(unit);
+    if (fs::exists(unit) && !before.starts_with(kUnitHeader))
+        throw Error(ExitCode::kFileSystem, unit.string(), "exists, and is not replaced",
                     "start that unit, or move it away");
-    make_directories(unit_file().parent_path());
-    // The condition keeps other machines with the same home from starting it.
-    write_file_atomically(
-        unit_file(),
-        fmt::format(
-            "{0}[Unit]\nDescription={1}\nConditionPathExists={2}/{1}@%H.command\n\n"
-            "[Service]\nExecStart={3}\nRestart=always\nRestartSec=5\n\n[Install]\nWantedBy=default.target\n",
-            kUnitHeader, name_, state_.string(), command_line),
-        Overwrite::kYes);
+    const std::string text = fmt::format(
+        "{}[Unit]\nDescription={}\nStartLimitIntervalSec=0\n\n[Service]\nExecStart={}\nRestart="
+        "always\nRestartSec=5\n\n"
+        "[Install]\nWantedBy=default.target\n\n{}",
+        kUnitHeader, name_, command_line, settings_);
+    make_directories(unit.parent_path());
+    if (text != before) write_file_atomically(unit, text, Overwrite::kYes);
+    // systemctl would fail if another host with this home created the link at the same moment.
+    const fs::path link = unit.parent_path() / "default.target.wants" / unit.filename();
+    make_directories(link.parent_path());
+    if (::symlink(unit.c_str(), link.c_str()) != 0 && errno != EEXIST) throw file_error(link.string(), errno);
     require_success({"systemctl", "--user", "daemon-reload"}, log_advice());
-    require_success({"systemctl", "--user", "enable", name_}, log_advice());
-    require_success({"systemctl", "--user", restart ? "restart" : "start", name_}, log_advice());
+    require_success({"systemctl", "--user", "start", name_}, log_advice());
 }
 
-void UserService::start_detached(std::vector<std::string> command) const {
+void UserService::start_detached() const {
     // The service inherits this lock, which therefore shows whether the recorded process still runs.
     const FileLock lock(file(".pid"), 0600);
     if (lock.state() == FileLock::State::kBusy) return;
     const FileDescriptor input(::open("/dev/null", O_RDONLY | O_CLOEXEC));
     const FileDescriptor log(::open(file(".log").c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
     if (log.get() < 0) throw file_error(file(".log").string(), errno);
-    std::vector<char*> words;
-    for (std::string& word : command) words.push_back(word.data());
-    words.push_back(nullptr);
+    std::vector<std::string> command = command_;
+    const std::vector<char*> words = pointers_to(command);
 
     const pid_t child = ::fork();
     if (child == 0) {
@@ -180,21 +218,27 @@ void UserService::stop_detached() const {
     fs::remove(file(".pid"));
 }
 
-void UserService::remove(bool shared) const {
+void UserService::stop() const {
     stop_detached();
-    const fs::path units = unit_file().parent_path();
-    if (text_or_nothing(unit_file()).starts_with(kUnitHeader)) {
+    if (const fs::path unit = unit_file(); !unit.empty() && text_or_nothing(unit).starts_with(kUnitHeader)) {
+        require_success({"systemctl", "--user", "daemon-reload"}, log_advice());
         require_success({"systemctl", "--user", "stop", name_}, log_advice());
-        if (!shared) {
-            require_success({"systemctl", "--user", "disable", name_}, log_advice());
-            fs::remove(unit_file());
-        }
+    }
+}
+
+void UserService::remove(bool shared) const {
+    stop();
+    const fs::path unit = unit_file();
+    const fs::path wanted = unit.parent_path() / "default.target.wants";
+    if (!shared && !unit.empty() && text_or_nothing(unit).starts_with(kUnitHeader)) {
+        fs::remove(wanted / unit.filename());
+        fs::remove(unit);
     }
     // Other units may have come to depend on it.
-    std::error_code error;
-    const bool has_others = !fs::is_empty(units / "default.target.wants", error) && !error;
+    const bool has_others =
+        std::ranges::any_of(names_in(wanted), [&](const std::string& one) { return one != unit.filename(); });
     if (fs::exists(file(".linger")) && !has_others)
-        succeeds({"loginctl", "--no-ask-password", "disable-linger"});
+        output_of({"loginctl", "--no-ask-password", "disable-linger"});
     for (const char* const extension : {".command", ".linger", ".log"}) fs::remove(file(extension));
 }
 

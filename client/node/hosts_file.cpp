@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <tuple>
 #include <utility>
 
 #include "common/base/error.hpp"
-#include "common/cli/config_text.hpp"
 #include "common/cli/toml_library.hpp"
 #include "common/net/url.hpp"
 #include "common/text/dump_json.hpp"
@@ -32,11 +32,22 @@ toml::table parse_hosts(const std::string& text) {
     }
 }
 
+bool is_toml(std::string_view text) try {
+    std::ignore = toml::parse(text);
+    return true;
+} catch (const toml::parse_error&) {
+    return false;
+}
+
 /// Keys before the first table belong to the registry itself, and containerd tries the hosts in their order.
 std::size_t offset_of_first_table(const std::string& text) {
-    for (const ConfigStatement& statement : split_statements(text))
-        if (statement.text.starts_with('['))
-            return text.rfind('\n', static_cast<std::size_t>(statement.text.data() - text.data())) + 1;
+    std::size_t offset = 0;
+    for (const std::string_view line : split_at(text, '\n')) {
+        // Inside a string or an array, the text before the line is incomplete.
+        if (trimmed(line).starts_with('[') && is_toml(std::string_view(text).substr(0, offset)))
+            return offset;
+        offset += line.size() + 1;
+    }
     return text.size();
 }
 
@@ -116,12 +127,9 @@ HostsEntry with_mirror(const HostsEntry& original, const std::string& url,
     text.insert(offset_of_first_table(text),
                 fmt::format("\n{}{}\n{}[host.\"{}\"]\ncapabilities = [\"pull\", \"resolve\"]\n{}", kBegin,
                             origin, text.empty() ? certificate_keys(files) : "", url, kEnd));
-    try {
-        parse_hosts(text);
-    } catch (const Error&) {
+    if (!is_toml(text))
         throw Error(ExitCode::kUsage, "hosts.toml", "its inline table of hosts cannot be extended",
                     "write each host as [host.\"URL\"]");
-    }
     return {true, text};
 }
 

@@ -16,19 +16,6 @@ namespace {
 
 using nlohmann::json;
 
-/// An older tracker only repeats the hosts' reports, so its list needs an assessment here.
-/// @param release  the channel's current one; 0: unknown
-void assess_for_older_tracker(json& hosts, std::int64_t release, std::int64_t now) {
-    for (json& host : hosts) {
-        if (host.contains("attention")) continue;
-        if (host.value("seen_at", std::int64_t{0}) + kSilentHost < now)
-            host["state"] = "silent";
-        else if (release != 0 && host.at("state") == "healthy" && host.at("newest") != release)
-            host["state"] = "behind";
-        host["attention"] = host.at("state") != "healthy" || !text_cell(host, "why").empty();
-    }
-}
-
 Table host_table(const json& hosts, std::int64_t now, bool only_attention) {
     Table table({host_column(),
                  {"CURRENT", Table::kRight},
@@ -126,10 +113,9 @@ void print_channel_list(const json& channels) {
     print_table(table);
 }
 
-void print_channel_status(const std::string& name, const json& status, json hosts, std::int64_t now) {
+void print_channel_status(const std::string& name, const json& status, const json& hosts, std::int64_t now) {
     const json release = status.value("release", json());
     const std::int64_t number = release.is_null() ? 0 : release.value("number", std::int64_t{0});
-    assess_for_older_tracker(hosts, number, now);
     if (release.is_null()) {
         fmt::print("{} has no current release; {} it\n", name,
                    count_of(hosts.size(), "host") + (hosts.size() == 1 ? " follows" : " follow"));
@@ -155,9 +141,8 @@ void print_channel_status(const std::string& name, const json& status, json host
         fmt::print("\n{}", host_table(hosts, now, true).text(terminal_width()));
 }
 
-void print_channel_hosts(const std::string& name, json hosts, std::int64_t now) {
+void print_channel_hosts(const std::string& name, const json& hosts, std::int64_t now) {
     if (hosts.empty()) return fmt::print("no host follows {}\n", name);
-    assess_for_older_tracker(hosts, 0, now);
     print_table(host_table(hosts, now, false));
 }
 

@@ -1,6 +1,6 @@
 #include "client/portable/frames.hpp"
 
-#include <climits>
+#include "common/net/big_endian.hpp"
 
 namespace shoal::client {
 namespace {
@@ -10,25 +10,11 @@ constexpr std::size_t kFrameHeaderBytes = 2 + 2 * kFrameNumberBytes;
 
 }  // namespace
 
-std::string encode_frame_number(std::uint64_t number) {
-    std::string bytes(kFrameNumberBytes, '\0');
-    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, number >>= CHAR_BIT)
-        *byte = static_cast<char>(number);
-    return bytes;
-}
-
-std::uint64_t decode_frame_number(std::string_view bytes) {
-    std::uint64_t number = 0;
-    for (const char byte : bytes.substr(0, kFrameNumberBytes))
-        number = number << CHAR_BIT | static_cast<unsigned char>(byte);
-    return number;
-}
-
 std::string encode_frame(const Frame& frame) {
     std::string encoded{kFrameStart, static_cast<char>(frame.kind)};
     encoded.reserve(kFrameHeaderBytes + frame.bytes.size() + 1);
-    encoded += encode_frame_number(frame.number);
-    encoded += encode_frame_number(frame.bytes.size());
+    append_big_endian<std::uint64_t>(encoded, frame.number);
+    append_big_endian<std::uint64_t>(encoded, frame.bytes.size());
     encoded += frame.bytes;
     encoded += '\n';
     return encoded;
@@ -43,9 +29,9 @@ std::vector<Frame> FrameReader::add(std::string_view bytes) {
         if (!text.empty()) frames.push_back({Frame::Kind::kText, 0, std::string(text)});
         rest.remove_prefix(text.size());
         if (rest.size() < kFrameHeaderBytes) break;
-        const std::uint64_t size = decode_frame_number(rest.substr(2 + kFrameNumberBytes));
+        const std::uint64_t size = read_big_endian<std::uint64_t>(rest.substr(2 + kFrameNumberBytes));
         if (rest.size() - kFrameHeaderBytes <= size) break;
-        frames.push_back({static_cast<Frame::Kind>(rest[1]), decode_frame_number(rest.substr(2)),
+        frames.push_back({static_cast<Frame::Kind>(rest[1]), read_big_endian<std::uint64_t>(rest.substr(2)),
                           std::string(rest.substr(kFrameHeaderBytes, size))});
         rest.remove_prefix(kFrameHeaderBytes + size + 1);
     }

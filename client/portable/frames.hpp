@@ -31,8 +31,6 @@ struct Frame {
 
 /// Numbers are big-endian.
 inline constexpr std::size_t kFrameNumberBytes = 8;
-std::string encode_frame_number(std::uint64_t number);
-std::uint64_t decode_frame_number(std::string_view bytes);
 
 std::string encode_frame(const Frame& frame);
 

@@ -2,14 +2,12 @@
 
 #include <zlib.h>
 
-#include <algorithm>
-#include <atomic>
 #include <climits>
 #include <cstdint>
-#include <future>
 #include <vector>
 
 #include "common/base/error.hpp"
+#include "common/posix/parallel_for.hpp"
 #include "common/posix/usable_cores.hpp"
 
 namespace shoal::client {
@@ -41,18 +39,12 @@ std::string deflate_part(std::string_view input, bool last) {
 
 std::string gzip_bytes(std::string_view bytes) {
     std::vector<std::string> parts(bytes.size() / kGzipPartBytes + 1);
-    std::atomic<std::size_t> next = 0;
-    const auto work = [&] {
-        for (std::size_t part = next++; part < parts.size(); part = next++)
-            parts[part] =
-                deflate_part(bytes.substr(part * kGzipPartBytes, kGzipPartBytes), part + 1 == parts.size());
-    };
-    std::vector<std::future<void>> helpers(std::min(parts.size(), static_cast<std::size_t>(usable_cores())) -
-                                           1);
-    for (auto& helper : helpers) helper = std::async(std::launch::async, work);
-    const uLong checksum = crc32_z(0, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size());
-    work();
-    for (auto& helper : helpers) helper.get();
+    uLong checksum = 0;
+    parallel_for(parts.size(), static_cast<std::size_t>(usable_cores()), [&](std::size_t part, std::size_t) {
+        if (part == 0) checksum = crc32_z(0, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size());
+        parts[part] =
+            deflate_part(bytes.substr(part * kGzipPartBytes, kGzipPartBytes), part + 1 == parts.size());
+    });
 
     // RFC 1952: deflate, without a name or a time, from Unix.
     std::string file{'\x1f', '\x8b', Z_DEFLATED, 0, 0, 0, 0, 0, 0, 3};

@@ -61,7 +61,11 @@ class ArchiveMembers {
 
     /// bin and lib get no entry, so that unpacking in a directory such as /usr/local keeps their modes.
     [[nodiscard]] std::string to_tar() const {
+        constexpr std::size_t kMaxOverhead = 4096;  // of a member and its directories
+        std::size_t bytes = 0;
+        for (const auto& [name, member] : members_) bytes += member.content.size() + kMaxOverhead;
         TarWriter tar;
+        tar.reserve(bytes);
         std::set<fs::path> directories{"bin", "lib"};
         for (const auto& [name, member] : members_) {
             fs::path directory;
@@ -81,7 +85,7 @@ class ArchiveMembers {
 };
 
 std::vector<std::string> programs_in(ArchiveContent content) {
-    if (content == ArchiveContent::kShoalOnly) return {"shoal"};
+    if (content != ArchiveContent::kAll) return {"shoal"};
     return {"shoal", "shoal-tracker", "torrentgen"};
 }
 
@@ -105,6 +109,7 @@ ArchiveMembers members_of_installation(ArchiveContent content) {
     for_curl.emplace(libcurl().path().filename(), libcurl().path());
     std::erase_if(for_curl, [&](const auto& library) { return libraries.contains(library.first); });
     members.copy("lib/shoal/curl", for_curl);
+    if (content == ArchiveContent::kDaemon) return members;
     libraries.merge(for_curl);
 
     const LibraryLicenses licenses = library_licenses(libraries);
@@ -126,7 +131,7 @@ ArchiveMembers members_of_unpacked_archive(const fs::path& root, ArchiveContent 
     for (const auto& entry : fs::directory_iterator(root / "lib/shoal")) {
         const fs::path name = entry.path().filename();
         if (!entry.is_directory() || name == "licenses" ||
-            (name == "curl" && content == ArchiveContent::kAll))
+            (name == "curl" && content != ArchiveContent::kShoalOnly))
             copy("lib/shoal" / name);
     }
     return members;
@@ -158,10 +163,11 @@ PortableArchive portable_archive(ArchiveContent content) {
     const auto root = portable_root();
     const ArchiveMembers members =
         root ? members_of_unpacked_archive(*root, content) : members_of_installation(content);
-    PortableArchive archive{gzip_bytes(members.to_tar()),
-                            {},
-                            {kLauncher, kLauncherSize},
-                            members.contains("lib/shoal/licenses/SOURCES")};
+    PortableArchive archive{
+        content == ArchiveContent::kDaemon ? members.to_tar() : gzip_bytes(members.to_tar()),
+        {},
+        {kLauncher, kLauncherSize},
+        members.contains("lib/shoal/licenses/SOURCES")};
     archive.id = short_digest(archive.bytes);
     return archive;
 }

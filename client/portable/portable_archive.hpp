@@ -6,14 +6,15 @@
 namespace shoal::client {
 
 struct PortableArchive {
-    std::string bytes;     ///< a tar.gz file
+    std::string bytes;     ///< a tar.gz file; for kDaemon a tar file
     std::string id;        ///< its short_digest()
     std::string launcher;  ///< its bin/shoal
     bool has_library_licenses = false;
 };
 
 /// The copy that a push puts in a host's cache lacks the other programs, libcurl and the libraries' licenses.
-enum class ArchiveContent { kAll, kShoalOnly };
+/// That of `fleet join` has libcurl too. It is not compressed, because gzip is slower than a fleet's network.
+enum class ArchiveContent { kAll, kDaemon, kShoalOnly };
 
 /// The first 16 hex digits of the SHA-256.
 std::string short_digest(std::string_view bytes);

@@ -11,6 +11,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "common/net/big_endian.hpp"
+
 namespace shoal::client {
 namespace {
 
@@ -83,7 +85,8 @@ void Relay::handle(const Frame& frame) {
     } else if (frame.kind == Frame::Kind::kSource) {
         source_ = start_connection({frame.bytes, static_cast<std::uint16_t>(frame.number)});
         poller_.add(source_.get(), 0, Poller::Trigger::kChange);
-        unsent_request_ = payload.token + encode_frame_number(payload.bytes.size());
+        unsent_request_ = payload.token;
+        append_big_endian<std::uint64_t>(unsent_request_, payload.bytes.size());
     } else if (frame.kind == Frame::Kind::kData) {
         source_.close();
         // The origin starts at the last report, and the former source may have sent more since.
@@ -130,7 +133,7 @@ bool Relay::read_request(Client& client) {
     // An unknown token waits, because the request may have overtaken the origin's frame.
     for (const Payload& payload : payloads_)
         if (starts_with_token(client.request, payload.token)) client.payload = &payload;
-    client.offset = decode_frame_number(std::string_view(client.request).substr(kTokenBytes));
+    client.offset = read_big_endian<std::uint64_t>(std::string_view(client.request).substr(kTokenBytes));
     return true;
 }
 

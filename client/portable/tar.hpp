@@ -9,6 +9,7 @@ namespace shoal::client {
 /// on the calls. A name of more than 100 bytes throws Error.
 class TarWriter {
   public:
+    void reserve(std::size_t bytes) { bytes_.reserve(bytes); }
     void add_directory(std::string_view name);
     void add_file(std::string_view name, std::string_view content, bool executable);
     [[nodiscard]] std::string finish() &&;

@@ -16,12 +16,10 @@ add_library(shoal_push STATIC
   origin/host_timers.cpp
   origin/launches.cpp
   origin/logins.cpp
-  origin/old_agent.cpp
   origin/packet_loss.cpp
   origin/peer_connector.cpp
   origin/push.cpp
   origin/push_report.cpp
-  origin/tls_choice.cpp
   peers/introductions.cpp
   peers/peer_graph.cpp
   peers/tunnels.cpp

@@ -13,13 +13,7 @@ namespace {
 nlohmann::json start_audit(Rpc& client, const std::vector<std::string>& torrents) {
     std::vector<std::int64_t> ids;
     for (const TorrentRow& row : find_torrents(client, torrents)) ids.push_back(row.id);
-    try {
-        return client.call("content-verify",
-                           {{"ids", ids}, {"blobs", std::ranges::count(torrents, "all") > 0}});
-    } catch (const Refusal& refusal) {
-        if (refusal.why() != "method name not recognized") throw;
-        throw Error(ExitCode::kFailed, "--wait", "this daemon does not support it", "upgrade and restart it");
-    }
+    return client.call("content-verify", {{"ids", ids}, {"blobs", std::ranges::count(torrents, "all") > 0}});
 }
 
 }  // namespace

@@ -19,10 +19,7 @@ json poll_content(const RpcAddress& daemon, const ContentWait& wait) {
     try {
         return RpcClient(daemon).call("content-status", {{"name", wait.name}, {"release", wait.release}});
     } catch (const Refusal& refusal) {
-        if (refusal.why() != "method name not recognized")
-            throw Error(ExitCode::kFailed, wait.label, refusal.why());
-        throw Error(ExitCode::kFailed, daemon.name, "this daemon does not support 'shoal wait'",
-                    "upgrade and restart it");
+        throw Error(ExitCode::kFailed, wait.label, refusal.why());
     } catch (const Unavailable&) {
         // It is stopping, or its proxy cannot reach it.
     } catch (const Error& error) {

@@ -12,6 +12,7 @@
 
 #include "client/remote/daemon_trust.hpp"
 #include "common/base/error.hpp"
+#include "common/base/version.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/daemon_sockets.hpp"
 #include "common/net/ip_address.hpp"
@@ -89,7 +90,7 @@ std::string RpcClient::name() const {
 std::string RpcClient::find_socket() {
     const std::string& named = address_.unix_socket.native();
     const bool by_default = is_default_address(address_);
-    if (!by_default && !named.starts_with('@')) return named;
+    if (!by_default && (!named.starts_with('@') || named.find('/') != std::string::npos)) return named;
     if (!by_default && !user_) user_ = find_user(named.substr(1));
     if (!by_default && !user_)
         throw Error(ExitCode::kUsage, "--rpc " + address_.name, "there is no such user");
@@ -121,6 +122,15 @@ void RpcClient::check_server(int socket) const {
                     "start 'shoal daemon'; " + advice_to_name(*user));
     throw Error(ExitCode::kUsage, name(), "belongs to another user, so nothing was sent",
                 advice_to_name(*user));
+}
+
+void RpcClient::check_version(const fetch::HttpHead& answer) {
+    if (std::exchange(has_checked_version_, true) || !is_too_old(answer.field("shoal-version"))) return;
+    // Transmission has no such field either.
+    const std::string theirs = call("session-get", {{"fields", {"version"}}}).value("version", "");
+    if (theirs.find("shoal") != std::string::npos)
+        throw Error(ExitCode::kUsage, name(), "runs a shoal that is too old",
+                    "upgrade it with 'shoal fleet join' or its package, or restart it with this version");
 }
 
 fetch::HttpAnswer RpcClient::post(fetch::HttpRequest& request) {
@@ -167,7 +177,10 @@ json RpcClient::call(const std::string& method, const json& arguments) {
     request.may_be_silent = true;
     request.expect_continue = true;
     fetch::HttpAnswer reply = post(request);
-    if (reply.head.status == 409) reply = post(request);  // now with the session id
+    if (reply.head.status == 409) {
+        check_version(reply.head);
+        reply = post(request);  // now with the session id
+    }
     // On its socket, a daemon refuses only other users than its own.
     const int cause = user_ ? EPERM : 0;
     if (reply.head.status == 401) {

@@ -19,7 +19,7 @@ namespace shoal::remote {
 struct RpcAddress {
     std::string name = "local";  ///< as the user wrote it
     std::string url = "http://127.0.0.1:9091/transmission/rpc";
-    std::filesystem::path unix_socket;  ///< a path, or "@USER" for that user's daemon; may be empty
+    std::filesystem::path unix_socket;  ///< a path, "@USER" or a DaemonSocket's name; may be empty
     std::string credentials;            ///< "USER:PASSWORD"; empty: none
     std::string token;                  ///< empty: none
     std::string site;                   ///< where its host is; empty: not known
@@ -73,12 +73,15 @@ class RpcClient final : public Rpc {
     std::string find_socket();
     /// Throws Error unless this connection to a server on this host may get the request.
     void check_server(int socket) const;
+    /// Throws Error (kUsage) for a shoal that is too old.
+    void check_version(const fetch::HttpHead& answer);
     fetch::HttpAnswer post(fetch::HttpRequest& request);
 
     RpcAddress address_;
     fetch::HttpConnection connection_;
     std::optional<uid_t> user_;  ///< whose socket was found or named
     std::string session_id_;
+    bool has_checked_version_ = false;
     std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
 

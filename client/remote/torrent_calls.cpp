@@ -95,8 +95,7 @@ json daemon_state(Rpc& client) {
     const json stats = client.call("session-stats", json::object());
     const json space = client.call("free-space", {{"path", session.at("download-dir")}});
     const json& total = stats.at("cumulative-stats");
-    // Without shoal-version, the daemon is Transmission or a release of shoal whose version has this form
-    // already.
+    // Without shoal-version, the daemon is Transmission.
     const std::string version = session.contains("shoal-version")
                                     ? session.at("shoal-version").get<std::string>() + " (shoal)"
                                     : session.at("version").get<std::string>();
@@ -177,7 +176,7 @@ Rows apply_change(Rpc& client, const std::vector<std::string>& torrents, const T
     if (change.method == verification().method && std::ranges::count(torrents, "all") > 0) {
         try {
             client.call("content-verify", {{"ids", json::array()}, {"blobs", true}});
-        } catch (const Refusal&) {  // it is older, or is checking them already
+        } catch (const Refusal&) {  // it is Transmission, or is checking them already
         }
     }
     return rows;

@@ -105,9 +105,7 @@ bool LocalCopy::try_remove(const fs::path& directory) {
 
 void LocalCopy::load_state() {
     const auto state = nlohmann::json::from_cbor(read_file(directory_ / "state", std::size_t{1} << 30));
-    if (state.at("format") != kCopyStateFormat ||
-        (state.at("source") != identity_digest(source_->identity()) &&
-         state.at("source") != identity_digest(source_->former_identity())))
+    if (state.at("format") != kCopyStateFormat || state.at("source") != identity_digest(source_->identity()))
         return;
     const nlohmann::json& records = state.at("files");
     for (File& file : files_) {

@@ -40,9 +40,7 @@ std::string RemoteContent::web_seed() const {
 }
 
 fs::path RemoteContent::cache_entry(const DownloadCache& cache, const std::string& prefix) const {
-    const fs::path current = cache.entry(prefix + source_->identity());
-    const fs::path former = cache.entry(prefix + source_->former_identity());
-    return !is_there(current) && is_there(former) ? former : current;
+    return cache.entry(prefix + source_->identity());
 }
 
 std::shared_ptr<LocalCopy> RemoteContent::open(const fs::path& directory) const {

@@ -9,9 +9,9 @@ add_library(shoal_session_private STATIC
   internals/payload_totals.cpp
   internals/pending_handshakes.cpp
   internals/peer_list.cpp
-  internals/ssl_torrents.cpp
   internals/tls_batches.cpp
-  internals/tls_connection.cpp)
+  internals/tls_connection.cpp
+  internals/tls_sockets.cpp)
 target_link_libraries(shoal_session_private
   PUBLIC shoal_common LibtorrentRasterbar::torrent-rasterbar OpenSSL::SSL
   PRIVATE shoal_warnings)
@@ -39,7 +39,6 @@ add_library(shoal_session_plugins STATIC
   fanout/have_batches.cpp
   fanout/leecher_peer.cpp
   fanout/origin_peer.cpp
-  fanout/receive_window.cpp
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
   fanout/streamed_origin.cpp
@@ -60,11 +59,13 @@ add_library(shoal_session_plugins STATIC
   interop/utp_refusal.cpp
   interop/utp_window.cpp
   items/item_talk.cpp
-  membership/member_certificates.cpp
   membership/member_check.cpp
+  membership/member_credentials.cpp
   membership/member_keys.cpp
   membership/member_proof.cpp
   membership/member_tls.cpp
+  membership/refusal_log.cpp
+  membership/tracker_trust.cpp
   membership/tracker_urls.cpp
   paths/allowed_addresses.cpp
   paths/card_list.cpp
@@ -77,29 +78,26 @@ add_library(shoal_session_plugins STATIC
   small_torrents/first_dial.cpp
   small_torrents/known_supplier.cpp
   small_torrents/one_piece_peer.cpp
-  small_torrents/passive_close.cpp
   small_torrents/upload_queue.cpp
   torrent/piece_layers.cpp
   transport/crossed_connections.cpp
-  transport/no_delay.cpp
-  transport/outgoing_traffic_class.cpp
   transport/yielding_sockets.cpp
   wire/tcp_state.cpp
   transport/own_address.cpp
   transport/plain_handshake.cpp
-  transport/request_batches.cpp
+  transport/socket_tuning.cpp
   wire/connection.cpp
   wire/wire.cpp)
 target_link_libraries(shoal_session_plugins
   PUBLIC shoal_policy shoal_session_private shoal_swarm shoal_common LibtorrentRasterbar::torrent-rasterbar
-  PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS} shoal_warnings)
+  PRIVATE shoal_fleet OpenSSL::Crypto ${CMAKE_DL_LIBS} shoal_warnings)
 # libtorrent hides the type information of the classes that internals/ uses.
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_session_plugins PRIVATE -fno-sanitize=vptr)
   target_compile_options(shoal_session_private PRIVATE -fno-sanitize=vptr)
 endif()
-# They need the kernel's own TCP header, which clashes with the C library's.
-set_source_files_properties(fanout/receive_window.cpp wire/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# It needs the kernel's own TCP header, which clashes with the C library's.
+set_source_files_properties(wire/tcp_state.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_library(shoal_session STATIC
   abuse/metadata_limit.cpp

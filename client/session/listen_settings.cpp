@@ -70,7 +70,7 @@ void set_listening(libtorrent::settings_pack& settings, const SessionProfile& pr
 std::vector<Listening> ListenReports::opened(const Endpoint& socket,
                                              const std::vector<InterfaceAddress>& addresses) {
     if (!socket.address.is_unspecified()) return {{socket}};
-    // A change to or from TLS opens the ports again, and their numbers may differ.
+    // A port that is opened again may have another number.
     const auto same_family = [&](const Endpoint& old) {
         return old.address.is_v6() == socket.address.is_v6();
     };

@@ -47,7 +47,8 @@ InfoHash bytes_of(const lt::sha1_hash& hash) {
 
 SessionTorrents::SessionTorrents(const lt::session_handle& session, const NetworkProfile& network,
                                  std::chrono::milliseconds dormant_after,
-                                 std::shared_ptr<std::atomic<bool>> refused, const std::string& zone_tag)
+                                 std::shared_ptr<std::atomic<bool>> refused, const std::string& zone_tag,
+                                 const std::shared_ptr<const MemberKeys>& members)
     : session_(session),
       refused_(std::move(refused)),
       dht_interval_(network.dht_announce_interval),
@@ -55,7 +56,11 @@ SessionTorrents::SessionTorrents(const lt::session_handle& session, const Networ
       dormant_(session),
       http_(kConnections),
       announcer_(
-          http_, {network.trusts_manifests, std::chrono::seconds(network.min_announce_interval)},
+          http_,
+          {network.trusts_manifests, std::chrono::seconds(network.min_announce_interval),
+           [members](const std::string& url) {
+               return members ? members->current()->tracker_authorities(url) : "";
+           }},
           random_peer_id(session.get_settings().get_str(lt::settings_pack::peer_fingerprint) + zone_tag),
           std::random_device{}()),
       goodbye_(network.stop_tracker_timeout) {

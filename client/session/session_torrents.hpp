@@ -17,6 +17,7 @@
 #include "client/session/dormant/announcer.hpp"
 #include "client/session/dormant/dormant_torrents.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
+#include "client/session/membership/member_keys.hpp"
 #include "client/session/membership/tracker_urls.hpp"
 #include "client/swarm/events.hpp"
 #include "client/swarm/network_profile.hpp"
@@ -35,7 +36,7 @@ class SessionTorrents {
     /// @param refused  set for each peer that was refused and has to be dialled, see UtpRefusal
     SessionTorrents(const lt::session_handle& session, const NetworkProfile& network,
                     std::chrono::milliseconds dormant_after, std::shared_ptr<std::atomic<bool>> refused,
-                    const std::string& zone_tag);
+                    const std::string& zone_tag, const std::shared_ptr<const MemberKeys>& members);
     SessionTorrents(const SessionTorrents&) = delete;
     SessionTorrents& operator=(const SessionTorrents&) = delete;
     /// Tells the trackers of dormant torrents that they stop; seconds at most.

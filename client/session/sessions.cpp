@@ -17,7 +17,6 @@
 #include "client/session/torrent/torrent_control.hpp"
 #include "client/session/trust.hpp"
 #include "client/swarm/network_threads.hpp"
-#include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/open_files.hpp"
 
@@ -68,25 +67,9 @@ void Sessions::prepare_for_limits() {
     main_.apply_settings(std::move(settings));
 }
 
-void Sessions::add_member_tls(lt::session_params& params) {
-    if (!members_) return;
-    const auto membership = members_->current();
-    if (profile_.certificate.empty())
-        member_tls_.push_back(MemberTls::add_to(params, *membership));
-    else if (membership->tls)
-        throw Error(ExitCode::kUsage, "certificate", "a fleet with TLS has its own certificates",
-                    "leave it out, or set SHOAL_FLEET=none to work outside the fleet");
-}
-
 bool Sessions::update_membership() {
-    if (!members_) return false;
-    const bool had_tls = members_->current()->tls;
-    if (!members_->refresh(Clock::now())) return false;
-    const auto membership = members_->current();
-    if (const auto refusal = utp_refusal_.lock();
-        refusal && !member_tls_.empty() && membership->tls != had_tls)
-        refusal->release_ports();
-    for (const auto& plugin : member_tls_) plugin->update(*membership);
+    if (!members_ || !members_->refresh(Clock::now())) return false;
+    for (const auto& plugin : member_tls_) plugin->update();
     return true;
 }
 
@@ -135,8 +118,9 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
     std::vector<lt::session_params> all;
     for (int index = 0; index < count; ++index) {
         lt::session_params& params = all.emplace_back(make_stripe_params(profile_, index, count));
-        if (members_) require_membership(params, members_);
-        add_member_tls(params);
+        if (!members_) continue;
+        require_membership(params, members_);
+        member_tls_.push_back(MemberTls::add_to(params, members_));
     }
     sessions->start(std::move(all), disk_times_, [this](lt::session& session) { add_plugins(session); });
     return sessions;
@@ -144,7 +128,7 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
 
 lt::session Sessions::start_main(const std::shared_ptr<std::atomic<bool>>& refused) {
     lt::session_params params = make_session_params(profile_, refused, members_);
-    add_member_tls(params);
+    if (members_) member_tls_.push_back(MemberTls::add_to(params, members_));
     for (const auto& plugin : params.extensions)
         if (const auto refusal = std::dynamic_pointer_cast<UtpRefusal>(plugin)) utp_refusal_ = refusal;
     if (const auto refusal = utp_refusal_.lock())

@@ -32,7 +32,7 @@ namespace shoal::client {
 /// libtorrent calls plugins in the order in which they were added, and each can hide a message from the later
 /// ones. These orders matter, and plugin_order_test.cpp checks them:
 ///
-/// 1. CheckedPeer (membership) is first, so that no other plugin sees an outsider.
+/// 1. Membership is first: MemberTls replaces the socket, and CheckedPeer hides outsiders from the others.
 /// 2. MetadataSender precedes libtorrent's metadata exchange, which allocates the size that a peer names.
 /// 3. StreamedPeer precedes the other plugins of FanOut, which must not count the requests that it rejects.
 /// 4. LeecherPeer precedes ZonePeer, from which it hides the first HAVE_ALL of a rationing origin.
@@ -94,7 +94,6 @@ class Sessions {
   private:
     using Clock = std::chrono::steady_clock;
 
-    void add_member_tls(libtorrent::session_params& params);
     void add_plugins(libtorrent::session& session) const;
     [[nodiscard]] std::unique_ptr<StripeSessions> start_stripe_sessions();
     libtorrent::session start_main(const std::shared_ptr<std::atomic<bool>>& refused);

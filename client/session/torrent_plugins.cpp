@@ -11,12 +11,9 @@
 #include "client/session/session_settings.hpp"
 #include "client/session/small_torrents/first_dial.hpp"
 #include "client/session/small_torrents/known_supplier.hpp"
-#include "client/session/small_torrents/passive_close.hpp"
 #include "client/session/transport/crossed_connections.hpp"
-#include "client/session/transport/no_delay.hpp"
-#include "client/session/transport/outgoing_traffic_class.hpp"
 #include "client/session/transport/plain_handshake.hpp"
-#include "client/session/transport/request_batches.hpp"
+#include "client/session/transport/socket_tuning.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -26,10 +23,9 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, co
     using Torrent = const lt::torrent_handle&;
     using Data = lt::client_data_t;
     session.add_extension([one = std::make_shared<DialNow>()](Torrent, Data) { return one; });
-    session.add_extension([one = std::make_shared<NoDelay>()](Torrent, Data) { return one; });
+    session.add_extension([one = std::make_shared<SocketTuning>(traffic_class(profile, network))](
+                              Torrent, Data) { return one; });
     session.add_extension([one = std::make_shared<internals::TlsBatches>()](Torrent, Data) { return one; });
-    session.add_extension([one = std::make_shared<RequestBatches>()](Torrent, Data) { return one; });
-    session.add_extension([one = std::make_shared<PassiveClose>()](Torrent, Data) { return one; });
     session.add_extension([](Torrent, Data) { return std::make_shared<TransmissionNudge>(); });
     session.add_extension([between_hosts = network.request_queue](Torrent, Data) {
         return std::make_shared<RequestLimits>(between_hosts);
@@ -42,9 +38,6 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, co
     });
     session.add_extension(
         [board = news.items](Torrent torrent, Data) { return std::make_shared<ItemTalk>(torrent, board); });
-    if (const int value = traffic_class(profile, network); value != 0)
-        session.add_extension(
-            [one = std::make_shared<OutgoingTrafficClass>(value)](Torrent, Data) { return one; });
     if (network.several_peers_an_address)
         session.add_extension([](Torrent, Data) { return std::make_shared<CrossedConnections>(); });
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());

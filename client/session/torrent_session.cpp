@@ -57,7 +57,8 @@ class TorrentSession final : public Swarm {
         : profile_(profile),
           network_(network_profile(profile.network)),
           sessions_(profile, refused_),
-          torrents_(session_, network_, profile.idle_patience(), refused_, sessions_.zone_tag()) {
+          torrents_(session_, network_, profile.idle_patience(), refused_, sessions_.zone_tag(),
+                    sessions_.members()) {
         session_.set_alert_notify([this] { wake_up_.signal(); });
     }
     ~TorrentSession() override {

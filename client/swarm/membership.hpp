@@ -1,6 +1,5 @@
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
@@ -23,13 +22,15 @@ struct Membership {
     /// A torrent announces to these in place of the trackers that must not learn of it, so that it is still
     /// found after a tracker has moved.
     std::vector<std::string> trackers{};
-    /// All peer connections use TLS, with certificates that follow from `peer_keys`. When this changes, a
-    /// session opens its ports again, and reports them with new Listening events.
+    /// Returns the authorities of a tracker's certificate as PEM, if they follow from the group's secrets,
+    /// and otherwise an empty string.
+    std::function<std::string(const std::string& url)> tracker_authorities = [](const std::string&) {
+        return std::string();
+    };
+    /// All connections between members use TLS, with credentials that follow from `peer_keys`.
     bool tls = false;
     /// Changes whenever one of the other members changes.
     int version = 0;
-    /// A session asks its source again after this time.
-    std::chrono::milliseconds max_age{1000};
 };
 
 /// Returns the current credentials. A session calls it from the thread of its owner.

@@ -13,6 +13,8 @@ inline constexpr std::size_t kMaxUserBytes = 128;
 inline constexpr std::size_t kMaxReasonBytes = 800;
 /// The HTTP header that carries a signed change, in base64, together with its head.
 inline constexpr std::string_view kChangeHeader = "Shoal-Change";
+/// The HTTP header with the SHA-256, in hex, of a body that is sent in parts.
+inline constexpr std::string_view kUploadHeader = "Shoal-Upload";
 
 /// A channel's last change, and its outcome. A head key signs it, and the trackers keep it beside the head.
 /// Only publishers read it: followers act on heads alone.

@@ -15,7 +15,7 @@ namespace shoal::channel {
 namespace {
 
 constexpr std::string_view kHeadType = "shoal.head";
-constexpr std::int64_t kHeadFormat = 1;
+constexpr std::int64_t kHeadFormat = 2;
 constexpr std::string_view kAttemptLabel = "shoal.retry.";
 
 std::string problem_of(const Wave& wave) {
@@ -38,31 +38,21 @@ std::string problem_of(const Head& head) {
     return head.wave ? problem_of(*head.wave) : std::string();
 }
 
-std::string attempt_label(std::int64_t attempt) {
-    return fmt::format("{}{}", kAttemptLabel, attempt);
-}
-
+/// Format 1 has it as a label.
 void take_attempt_from_labels(Wave& wave) {
     const auto label = std::ranges::find_if(
         wave.labels, [](const std::string& one) { return one.starts_with(kAttemptLabel); });
     if (label == wave.labels.end()) return;
-    const std::int64_t attempt =
-        parse_number<std::int64_t>(std::string_view(*label).substr(kAttemptLabel.size())).value_or(0);
-    if (attempt <= 0 || attempt_label(attempt) != *label) return;
-    wave.attempt = attempt;
-    wave.labels.erase(label);
+    wave.attempt = parse_number<std::int64_t>(label->substr(kAttemptLabel.size())).value_or(0);
+    if (wave.attempt > 0) wave.labels.erase(label);
 }
 
 void write_wave(BencodeWriter& out, const Wave& wave) {
     out.key("wave");
     out.begin_dict();
+    if (wave.attempt > 0) out.entry("attempt", wave.attempt);
     if (wave.others) out.entry("digest", view(wave.others->digest));
-    std::vector<std::string> labels = wave.labels;
-    if (wave.attempt > 0 && labels.size() < kMostLabels) {
-        const std::string label = attempt_label(wave.attempt);
-        labels.insert(std::ranges::lower_bound(labels, label), label);
-    }
-    out.list_entry("labels", labels);
+    out.list_entry("labels", wave.labels);
     if (wave.others) out.entry("release", wave.others->number);
     out.entry("share", wave.share);
     out.end();
@@ -87,6 +77,7 @@ std::string value_of(const Head& head) {
 Wave read_wave(BencodeReader& in) {
     Wave wave;
     in.begin_dict();
+    if (in.optional_key("attempt")) wave.attempt = in.number();
     if (in.optional_key("digest")) wave.others.emplace().digest = in.fixed<32>();
     in.key("labels");
     in.begin_list();
@@ -132,12 +123,13 @@ SignedHead sign_head(const Head& head, const SecretKey& key) {
     if (const std::string problem = problem_of(head); !problem.empty())
         throw Error(ExitCode::kUsage, fmt::format("head {} of '{}'", head.sequence, head.channel), problem,
                     "correct the value and try again");
+    const std::string value = value_of(head);
     return {head, key.public_key().key,
-            ed25519_sign(signed_message(head.channel, head.sequence, value_of(head)), key.seed())};
+            ed25519_sign(signed_message(head.channel, head.sequence, value), key.seed()), value};
 }
 
 std::string write_head(const SignedHead& head) {
-    return write_item(head.key, head.head.channel, head.head.sequence, value_of(head.head), head.signature);
+    return write_item(head.key, head.head.channel, head.head.sequence, head.value, head.signature);
 }
 
 bool claims_to_be_head(std::string_view item) {
@@ -154,20 +146,23 @@ SignedHead read_head(std::string_view bytes, std::string_view source) {
     out.head.sequence = in.number_of("seq");
     out.signature = in.bytes_of<64>("sig");
     in.key("v");
+    const std::size_t start = in.position();
     in.begin_dict();
     out.head.digest = in.bytes_of<32>("digest");
     out.head.expires = in.number_of("expires");
     // An older program must not act on a head of which it knows only a part.
-    if (in.number_of("format") != kHeadFormat) in.fail("the format is newer than this program supports");
+    const std::int64_t format = in.number_of("format");
+    if (format != 1 && format != kHeadFormat) in.fail("the format is newer than this program supports");
     if (in.optional_key("ih")) out.head.info_hash = in.fixed<20>();
     out.head.release = in.number_of("release");
     if (in.string_of("type", kHeadType.size()) != kHeadType) in.fail("not a channel head");
     if (in.optional_key("wave")) out.head.wave = read_wave(in);
     in.end();
+    out.value = in.since(start);
     in.end();
     in.finish();
     if (const std::string problem = problem_of(out.head); !problem.empty()) in.fail(problem);
-    if (out.head.wave) take_attempt_from_labels(*out.head.wave);
+    if (out.head.wave && format == 1) take_attempt_from_labels(*out.head.wave);
     return out;
 }
 
@@ -180,7 +175,7 @@ std::string head_problem(const SignedHead& head, const Root& root) {
         return fmt::format("the head belongs to channel '{}', not to '{}'", head.head.channel, root.name);
     if (!holds_key(root.head_keys, head.key))
         return fmt::format("key {} is not authorized to sign heads of '{}'", hex(view(head.key)), root.name);
-    const std::string message = signed_message(head.head.channel, head.head.sequence, value_of(head.head));
+    const std::string message = signed_message(head.head.channel, head.head.sequence, head.value);
     if (!ed25519_verify(message, head.signature, head.key)) return "the head's signature is invalid";
     return {};
 }

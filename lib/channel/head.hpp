@@ -36,6 +36,7 @@ struct SignedHead {
     Head head;
     Ed25519Public key{};
     Signature signature{};
+    std::string value{};  ///< "v" of BEP 44: the signed bytes, of which `head` is the parsed form
 };
 
 /// The limit that BEP 44 sets to "v".

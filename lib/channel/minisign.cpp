@@ -1,6 +1,7 @@
 #include "channel/minisign.hpp"
 
 #include <fmt/format.h>
+#include <boost/endian/conversion.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -110,9 +111,7 @@ SecretKey SecretKey::random() {
 }
 
 std::string key_name(const KeyId& id) {
-    std::uint64_t number = 0;
-    for (auto byte = id.rbegin(); byte != id.rend(); ++byte) number = number << 8 | *byte;
-    return fmt::format("{:X}", number);
+    return fmt::format("{:X}", boost::endian::load_little_u64(id.data()));
 }
 
 FileSignature sign_file(std::string_view bytes, std::string_view trusted_comment, const SecretKey& key) {

@@ -1,6 +1,7 @@
 #include "channel/wave.hpp"
 
 #include <fmt/format.h>
+#include <boost/endian/conversion.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -10,9 +11,7 @@ namespace shoal::channel {
 std::int64_t bucket_of(std::string_view channel, std::string_view host) {
     // No name of a channel holds a line end.
     const Sha256 digest = sha256(fmt::format("{}\n{}", channel, host));
-    std::uint64_t number = 0;
-    for (std::size_t i = 0; i < sizeof number; ++i) number = number << 8 | digest.at(i);
-    return static_cast<std::int64_t>(number % kBuckets);
+    return static_cast<std::int64_t>(boost::endian::load_big_u64(digest.data()) % kBuckets);
 }
 
 std::string label_problem(std::string_view label) {

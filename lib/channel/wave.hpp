@@ -32,8 +32,7 @@ struct Wave {
     std::vector<std::string> labels;  ///< hosts that bear one of them are in too; sorted, each once
     /// Where everybody else is, or stays. None: with the first release they have nothing yet.
     std::optional<ReleaseName> others;
-    /// The sequence of the head that last asked hosts to try a rejected release again; 0: none. Older
-    /// followers refuse new keys, so it is written as a label, and left out if there are kMostLabels.
+    /// The sequence of the head that last asked hosts to try a rejected release again; 0: none.
     std::int64_t attempt = 0;
 
     bool operator==(const Wave&) const = default;

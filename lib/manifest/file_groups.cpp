@@ -1,6 +1,7 @@
 #include "manifest/file_groups.hpp"
 
 #include <fmt/format.h>
+#include <boost/endian/conversion.hpp>
 
 #include <algorithm>
 #include <iterator>
@@ -18,10 +19,8 @@ namespace {
 
 /// Part of the release format: another rule would change the info-hash of unchanged content.
 bool ends_group(const FileEntry& file, std::uint32_t piece_size) {
-    std::uint64_t number = 0;
     const chunks::ChunkId digest = chunks::id_of(std::as_bytes(std::span(file.path)));
-    for (std::size_t i = 0; i < sizeof number; ++i) number = number << 8 | digest[i];
-    return number % (2 * std::uint64_t{piece_size}) < file.size;
+    return boost::endian::load_big_u64(digest.data()) % (2 * std::uint64_t{piece_size}) < file.size;
 }
 
 struct FileGroup {

@@ -37,8 +37,6 @@ class ContentSource {
     // Call these only after list().
     /// Two sources with the same identity have comparable versions. It may contain a secret.
     [[nodiscard]] virtual std::string identity() const = 0;
-    /// The identity under which version 0.3.0 stored a download, if that was another one.
-    [[nodiscard]] virtual std::string former_identity() const { return identity(); }
     /// The commit that was listed; empty if the source has no commits.
     [[nodiscard]] virtual std::string commit() const { return {}; }
     /// The server's digest of a file, which read() does not check.

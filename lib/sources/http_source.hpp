@@ -15,7 +15,6 @@ class HttpSource : public ContentSource {
 
     [[nodiscard]] std::string name() const override { return name_; }
     [[nodiscard]] std::string identity() const override;
-    [[nodiscard]] std::string former_identity() const override { return url_; }
     manifest::Walk list(const manifest::WalkOptions& options, const Stopped& stopped) override;
     void read(const manifest::WalkedFile& file, std::uint64_t offset, std::uint64_t size,
               const hashing::ByteSink& sink, const Stopped& stopped) const override;

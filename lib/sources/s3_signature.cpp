@@ -2,16 +2,12 @@
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 
-#include <array>
 #include <ctime>
 #include <map>
 #include <string_view>
 
 #include "common/base/digest.hpp"
-#include "common/base/error.hpp"
 #include "common/net/url.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/percent_encoding.hpp"
@@ -21,16 +17,6 @@ namespace shoal::sources {
 namespace {
 
 using SignedHeaders = std::map<std::string, std::string>;  ///< by lower-case name
-
-std::string hmac(const std::string& key, std::string_view text) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-    unsigned size = 0;
-    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-             reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data(),
-             &size) == nullptr)
-        throw Error(ExitCode::kFailed, "HMAC", "the OpenSSL call failed");
-    return {reinterpret_cast<const char*>(digest.data()), size};
-}
 
 std::string amz_date(std::int64_t now) {
     return fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(static_cast<std::time_t>(now)));
@@ -65,8 +51,9 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
 
     const std::string scope = credential_scope(store, time);
     std::string key = "AWS4" + store.key.secret;
-    for (const std::string_view part : split_at(scope, '/')) key = hmac(key, part);
-    return hex(hmac(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_hex(request))));
+    for (const std::string_view part : split_at(scope, '/')) key = hmac_sha256(key, part);
+    return hex(
+        hmac_sha256(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_hex(request))));
 }
 
 }  // namespace

@@ -13,7 +13,6 @@ class S3Source final : public HttpSource {
     S3Source(const std::string& url, const S3Options& options, bool seeded, std::int64_t now);
 
     [[nodiscard]] std::string identity() const override { return store_.identity(object_); }
-    [[nodiscard]] std::string former_identity() const override { return identity(); }
     [[nodiscard]] FileDigest digest(const manifest::WalkedFile& file) const override;
     [[nodiscard]] FileDigest fetch_digest(const manifest::WalkedFile& file,
                                           const Stopped& stopped) const override;

@@ -106,7 +106,7 @@ spec:
       nodeSelector: {"shoal-tracker":"true"}
       containers:
         - name: tracker
-          image: shoal-tracker:0.6.0
+          image: shoal-tracker:0.7.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}

@@ -100,7 +100,7 @@ spec:
       initContainers:
         # The kubelet creates a hostPath as root.
         - name: state-folder
-          image: shoal:0.6.0
+          image: shoal:0.7.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal
@@ -122,7 +122,7 @@ spec:
             - {name: state, mountPath: /var/lib/shoal}
       containers:
         - name: daemon
-          image: shoal:0.6.0
+          image: shoal:0.7.0
           imagePullPolicy: IfNotPresent
           command: [/usr/bin/shoal, daemon, --config, /etc/shoal/daemon.toml]
           args:
@@ -134,7 +134,7 @@ spec:
             - {name: SHOAL_FLEET, value: /run/fleet/fleet.toml}
             - {name: SHOAL_RPC, value: "unix:/var/lib/shoal/control/rpc.sock"}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-            - {name: SHOAL_MIRROR_FREE_PERCENT, value: "20"}
+            - {name: SHOAL_DAEMON_MIRROR_FREE_PERCENT, value: "20"}
           ports:
             - {name: peers, containerPort: 6881, hostPort: 6881, protocol: TCP}
             - {name: mirror, containerPort: 9180, hostPort: 9180, protocol: TCP}
@@ -165,7 +165,7 @@ spec:
             - {name: fleet, mountPath: /run/fleet, readOnly: true}
             - {name: secrets, mountPath: /run/credentials, readOnly: true}
         - name: agent
-          image: shoal:0.6.0
+          image: shoal:0.7.0
           imagePullPolicy: IfNotPresent
           command:
             - /usr/bin/shoal

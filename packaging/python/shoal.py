@@ -497,8 +497,6 @@ def wait(name: Union[str, os.PathLike[str]], timeout: Optional[float] = None, *,
             status = daemon.call("content-status", request)
         except (Unreachable, Refused) as failure:
             if isinstance(failure, Refused) and failure.status not in (502, 503, 504):
-                if str(failure).endswith("method name not recognized"):
-                    raise Refused(f"{daemon._server.address}: this daemon does not support shoal.wait: upgrade and restart it") from None
                 raise
             status = {"state": "waiting", "why": f"the daemon at {daemon._server.address} is not reachable"}
             if daemon._server.address == "local":

@@ -95,7 +95,7 @@ test_booted() {
     check "the operator's configuration is kept" inside grep -q '^download-dir = "/srv/models"' /etc/shoal/daemon.toml
     run_inside "systemctl reload shoal shoal-tracker && systemctl is-active shoal shoal-tracker"
 
-    step "The commands that every host needed with 0.4.0 still work on a new one"
+    step "The commands for a content directory work on a new host"
     run_inside "SHOAL_RPC_AUTH=fleet:pass shoal remove model.bin"
     run_inside "rm /etc/systemd/system/shoal.service.d/models.conf && sed -i '/^download-dir/d' /etc/shoal/daemon.toml"
     run_inside "set -e; $(content_recipe)"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # test-debs.sh sets the variables
-# Tests the daemon's package on a new host, and on one that has had release 0.4.0. It uses the functions of booted.sh.
+# Tests the daemon's package on a new host, and on one that has had release 0.6.0. It uses the functions of booted.sh.
 
 install_package() { run_inside "apt install --yes -o Dpkg::Options::=--force-confold $1" | short; }
 purge_daemon() { run_inside "apt purge --yes shoal" | short; }
@@ -67,7 +67,7 @@ test_new_host() {
 
 # Prints what an upgrade must not change.
 installation() {
-    inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv /var/lib/private/shoal -path /srv/repository -prune -o ! -name "*.dpkg-dist" -printf "%p %U %G %m\n" | sort
+    inside sh -c 'find /etc/shoal /etc/systemd/system/shoal* /srv -path /srv/repository -prune -o ! -name "*.dpkg-dist" -printf "%p %U %G %m\n" | sort
         find /etc/shoal /etc/systemd/system/shoal* -type f ! -name "daemon.toml*" -exec sha256sum {} + | sort
         grep "^[^#]" /etc/shoal/daemon.toml
         cat /etc/passwd /etc/group | grep -v "^shoal-control:"
@@ -76,50 +76,34 @@ installation() {
     inside grep -E '^(Umask|Uid|Gid|Groups):' "/proc/$(main_process shoal)/status"
 }
 
-# upgrade_keeps DIRECTORY: follows a channel with release 0.4.0, whose download directory that is, upgrades and purges.
-upgrade_keeps() {
-    local before=before-$RANDOM after=after-$RANDOM process
-    publish "$before"
-    run_inside "shoal follow llm/prod"
-    arrives "$1" "$before"
+test_upgrade() {
+    step "Upgrade from 0.6.0"
+    local package process
+    start_system
+    for package in shoal shoal-tracker; do make_previous_version "$package" "$work/booted/root/previous"; done
+    install_package "/root/previous/*.deb"
+    create_fleet
+    run_inside "install -m 640 /root/fleet/fleet.toml /etc/shoal/ && mkdir /opt/before && echo before >/opt/before/weights"
+    run_inside "SHOAL_FLEET=/root/fleet/fleet.toml shoal publish llm/prod /opt/before && shoal follow llm/prod"
+    arrives /srv/shoal before
     run_inside "systemctl restart shoal && shoal wait llm/prod"
     installation >"$work/before"
     process=$(main_process shoal)
-    install_package "/root/debs/shoal_*.deb"
+    install_package "/root/debs/shoal-tracker_*.deb /root/debs/shoal_*.deb"
     check "the daemon is another process" test "$process" != "$(main_process shoal)"
     run_inside "shoal wait llm/prod"
     installation >"$work/after"
     check "the group shoal-control is new and empty" inside grep "^shoal-control:x:[0-9]*:$" /etc/group
-    check "the comparison includes the content" grep "llm-prod/.*/weights .* 440$" "$work/before"
+    check "the comparison includes the content" grep "llm-prod/.*/weights " "$work/before"
     check "paths, owners, modes, users, configuration and drop-ins are the same" diff "$work/before" "$work/after"
-    publish "$after"
-    arrives "$1" "$after"
-    check "it is private" is_private "$1/llm-prod/current/weights"
+    publish after
+    arrives /srv/shoal after
     purge_daemon
-    check "a purge keeps the content" prints "$after" inside cat "$1/llm-prod/current/weights"
-    check "it is still private" is_private "$1/llm-prod/current/weights"
+    check "a purge keeps the content" prints after inside cat /srv/shoal/llm-prod/current/weights
     check "the configuration is gone" gone "$work/booted/etc/shoal/daemon.toml"
-}
-
-test_upgrade() {
-    step "Upgrade from 0.4.0 with its default configuration"
-    start_system
-    if [ -n "$previous" ]; then cp "$previous" "$work/booted/root/previous.deb"; else make_previous_version "$work/booted/root/previous.deb"; fi
-    install_package "/root/debs/shoal-tracker_*.deb /root/previous.deb"
-    create_fleet
-    run_inside "install -m 640 /root/fleet/fleet.toml /etc/shoal/"
-    upgrade_keeps /var/lib/private/shoal/downloads
-    check "nothing else is left of the state" prints downloads inside ls -A /var/lib/private/shoal
-    check "there is no /srv/shoal" gone "$work/booted/srv/shoal"
-
-    step "Upgrade from 0.4.0 with a content directory"
-    install_package /root/previous.deb
-    run_inside "set -e; $(content_recipe)"
-    upgrade_keeps /srv/shoal
-    check "the operator's drop-in is kept" inside grep -qx Group=content /etc/systemd/system/shoal.service.d/content.conf
 
     step "A first installation does not take over a directory that has content"
-    run_inside "rm -r /etc/systemd/system/shoal.service.d && chown root:root /srv/shoal && chmod 755 /srv/shoal"
+    run_inside "chown root:root /srv/shoal && chmod 755 /srv/shoal"
     install_package "/root/debs/shoal_*.deb"
     check "the daemon answers" inside shoal status
     check "the directory is unchanged" prints "root root 755" inside stat -c '%U %G %a' /srv/shoal

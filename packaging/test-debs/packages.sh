@@ -39,22 +39,25 @@ make_next_version() {
     done
 }
 
-# make_previous_version FILE: the package shoal with the scripts, units and configuration of release 0.4.0.
+# make_previous_version PACKAGE DIRECTORY: writes PACKAGE.deb with the program, scripts, unit and configuration of release 0.6.0.
 make_previous_version() {
-    local tree=$work/previous script generated text
-    old() { git -C "$repo" show "$release_0_4:$1"; }
+    local tree=$work/previous script generated text programs
+    old() { git -C "$repo" show "$last_release:$1"; }
+    programs=$("$repo/tests/support/build-release.sh")
     rm -rf "$tree"
-    dpkg-deb --raw-extract "$out"/shoal_*.deb "$tree"
-    rm "$tree"/lib/systemd/system/shoal-fleet-file.* "$tree/DEBIAN/md5sums"
-    old packaging/shoal.service >"$tree/lib/systemd/system/shoal.service"
-    old packaging/debian/shoal.fleet.conf >"$tree/lib/systemd/system/shoal.service.d/fleet.conf"
-    old examples/shoal-daemon.toml >"$tree/etc/shoal/daemon.toml"
-    sed -i 's/^Version: .*/Version: 0.4.0~previous/' "$tree/DEBIAN/control"
+    dpkg-deb --raw-extract "$out/$1"_*.deb "$tree"
+    rm "$tree/DEBIAN/md5sums"
+    cp "$programs/$1" "$tree/usr/bin/"
+    old "packaging/$1.service" >"$tree/lib/systemd/system/$1.service"
+    old "packaging/debian/$1.fleet.conf" >"$tree/lib/systemd/system/$1.service.d/fleet.conf"
+    [ "$1" != shoal ] || old examples/shoal-daemon.toml >"$tree/etc/shoal/daemon.toml"
+    sed -i 's/^Version: .*/Version: 0.6.0/' "$tree/DEBIAN/control"
     for script in postinst prerm postrm; do
+        text=$(old "packaging/debian/$1.$script" 2>/dev/null) || continue
         generated=$(sed -n '/^# Automatically added/,/^# End automatically added/p' "$tree/DEBIAN/$script")
-        text=$(old "packaging/debian/shoal.$script")
         printf '%s\n' "${text%'#DEBHELPER#'*}$generated${text#*'#DEBHELPER#'}" >"$tree/DEBIAN/$script"
     done
-    dpkg-deb --root-owner-group --build "$tree" "$1" >/dev/null
+    mkdir -p "$2"
+    dpkg-deb --root-owner-group -Zgzip -z1 --build "$tree" "$2/$1.deb" >/dev/null
     rm -r "$tree"
 }

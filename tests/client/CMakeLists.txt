@@ -206,13 +206,11 @@ shoal_unit_test(push_tests
     push/zones_test.cpp
     push/introductions_test.cpp
     push/launcher_test.cpp
-    push/old_agent_test.cpp
     push/protocol_test.cpp
     push/push_report_test.cpp
     push/relay_test.cpp
     push/relay_tree_test.cpp
     push/tunnel_end_test.cpp
-    push/tls_choice_test.cpp
     receive/replacement/work_directory_test.cpp)
 
 shoal_unit_test(mirror_tests

@@ -11,13 +11,13 @@ retry() { timeout 60 sh -c "until $1; do sleep 0.1; done"; }
 
 start_fleet() {
     local host
-    export PUBLISH_TOKEN=0123456789abcdef0123456789abcdef
-    ssh gpu5 "shoal init --tracker http://10.0.0.15:6969/announce && umask 077 && echo publish $PUBLISH_TOKEN ci >/srv/tokens" || return
-    ssh gpu5 shoal-tracker --db :memory: --token-file /srv/tokens &
+    ssh gpu5 "shoal init --tracker http://10.0.0.15:6969/announce && shoal init --publish-token ci" || return
+    ssh gpu5 shoal-tracker --db :memory: &
     retry "curl -fs http://10.0.0.15:6969/healthz" &&
         ssh gpu5 "cd /etc/shoal/operator && shoal channel create llm/prod && shoal channel register llm/prod" &&
         FLEET_FILE=$(ssh gpu5 cat /etc/shoal/fleet.toml) && PUBLISHER_KEY=$(ssh gpu5 cat /etc/shoal/operator/publisher.key) || return
-    export FLEET_FILE PUBLISHER_KEY
+    PUBLISH_TOKEN=$(ssh gpu5 cat /etc/shoal/operator/ci.publish.token) || return
+    export FLEET_FILE PUBLISHER_KEY PUBLISH_TOKEN
     for host in gpu1 gpu2 gpu3; do
         ssh $host install -m 600 /dev/stdin /etc/shoal/fleet.toml <<<"$FLEET_FILE" || return
         ssh $host shoal daemon --state-dir /run/shoal --download-dir /srv/shoal &

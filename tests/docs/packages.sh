@@ -7,7 +7,7 @@ cat >"$HOSTS_DIR/bin/systemctl" <<'SCRIPT'
 #!/bin/bash
 set -e
 case $* in "cat shoal.service" | "enable --now shoal.service") exit ;; esac
-[ "$*" = "restart shoal" ]
+[ "$1 ${2%.service}" = "restart shoal" ]
 [ ! -e /run/shoal.pid ] || kill "$(cat /run/shoal.pid)"
 exec 9>/run/shoal.lock
 flock 9 # the daemon holds it until it ends

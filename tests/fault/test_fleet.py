@@ -35,6 +35,11 @@ class Seeds(FleetCase):
         self.assertGreater(self.play(generate(1, rounds=3)).counts["settle"], 3)
 
 
+class Wire(FleetCase):
+    def test_it_shows_no_content_name_or_token(self):
+        self.play_in_turn("eavesdrop node1; eavesdrop origin; publish v2 ci", "eavesdrop node2; push node1,node2 v3")
+
+
 class LostTracker(FleetCase):
     def test_a_host_without_a_head_does_not_confirm_it(self):
         self.play_in_turn("expire", "add-host node3; add-host node4", "lose-tracker; publish v2 ci")

@@ -3,7 +3,7 @@
 #   tests/kubernetes/run.sh               runs test_kubernetes.py, test_zones.py, test_upgrade.py and test_guide.py, each on a new cluster
 #   tests/kubernetes/run.sh test_NAME     runs one of them
 #   tests/kubernetes/run.sh COMMAND...    runs COMMAND on the control host instead
-# SHOAL_BIN (build/release/bin) has the programs, SHOAL_RELEASED_BIN those of 0.4.0, and HF_ENVIRONMENT is a directory with bin/hf.
+# SHOAL_BIN (build/release/bin) has the programs, SHOAL_RELEASED_BIN those of 0.6.0, and HF_ENVIRONMENT is a directory with bin/hf.
 # NODES (3, at most 9) is the number of nodes. The exit code is the command's, or 2 if the start failed. It needs root, and these on PATH:
 #   micromamba create -y -p ENV -c conda-forge kubernetes-server kubernetes-client kubernetes-helm coredns huggingface_hub
 #   apt-get install --no-install-recommends containerd runc etcd-server containernetworking-plugins docker-registry busybox-static iptables jq skopeo
@@ -279,7 +279,7 @@ push_image() {
 check_inputs() { # TEST...
     local program available total
     [[ $* != *test_kubernetes* || -x ${HF_ENVIRONMENT:-}/bin/hf ]] || die "set HF_ENVIRONMENT to a directory with bin/hf"
-    [[ $* != *test_upgrade* || -x ${SHOAL_RELEASED_BIN:-}/shoal ]] || die "set SHOAL_RELEASED_BIN to a directory with the programs of 0.4.0"
+    [[ $* != *test_upgrade* || -x ${SHOAL_RELEASED_BIN:-}/shoal ]] || die "set SHOAL_RELEASED_BIN to a directory with the programs of 0.6.0"
     for program in helm skopeo; do command -v $program >/dev/null || die "$program is not on PATH"; done
     read -r available total < <(stat --file-system --format '%a %b' "${TMPDIR:-/tmp}")
     ((100 * available / total > 20)) || die "more than 20 % of ${TMPDIR:-/tmp} must be free, or the chart's mirror caches nothing"

@@ -1,4 +1,4 @@
-"""An installation of release 0.4.0, from its own chart and images, is upgraded. Each test builds on the ones before it."""
+"""An installation of release 0.6.0, from its own chart and images, is upgraded. Each test builds on the ones before it."""
 
 import json
 import os
@@ -8,7 +8,7 @@ from installation import (CHART, SIZE, ClusterTest, helm_install, helm_test, hel
                           upstream_values)
 from shoal_testing.processes import wait_until
 
-RELEASE_COMMIT = "9eb86eb"
+RELEASE_COMMIT = "b8fa7f6"
 RELEASED = KUBE / "released"
 NODES = ("node1", "node2")
 
@@ -37,9 +37,6 @@ class Upgrade(ClusterTest):
         command(RELEASED / "packaging/image/build-images.sh", "--archive", RELEASED / "shoal.tar.gz", "--out", RELEASED)
         push_shoal(RELEASED / "images", "registry.example/released")
         provide_tracker_volume()
-        # The released chart lacks the quota that this cluster requires.
-        create("ResourceQuota", "by-hand", {"hard": {"pods": "9"}, "scopeSelector": {"matchExpressions": [
-            {"scopeName": "PriorityClass", "operator": "In", "values": ["system-node-critical"]}]}}, "shoal")
 
     def publish(self, release: str) -> None:
         self.hub.commit("org/llm", {"version": release.encode(), "weights.bin": os.urandom(1 << 20)})
@@ -62,7 +59,6 @@ class Upgrade(ClusterTest):
         self.assertGreaterEqual(self.registry.blob_bytes(cls.image, to_mirrors=True), SIZE)
 
     def test_2_an_upgrade_keeps_the_secrets_and_the_releases(self) -> None:
-        # With this option, Helm omits the defaults of all values that are new.
         helm_upgrade(CHART, "--reuse-values", "--set", "image.registry=registry.example/infra")
         for one in (*shoal_pods().values(), *shoal_pods("shoal-tracker").values(), *shoal_pods("shoal-publisher").values()):
             self.assertRegex(one["spec"]["containers"][0]["image"], "^registry.example/infra/")

@@ -95,6 +95,10 @@ class FileServer(MockServer):
                 else:
                     self.reply(200, page)
 
+            def do_POST(self):
+                self.read_body()
+                self.do_GET()
+
         super().__init__(Handler)
 
 

@@ -1,7 +1,5 @@
-"""What the tests of closed fleets share: hosts in network namespaces, and the keys that follow from a fleet file."""
+"""What the tests of closed fleets share: hosts in network namespaces."""
 
-import hashlib
-import hmac
 import json
 import os
 import pathlib
@@ -9,6 +7,7 @@ import shutil
 import tomllib
 
 from shoal_testing.case import ProgramTest
+from shoal_testing.fleet_keys import derived
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
@@ -16,12 +15,6 @@ from shoal_testing.tools import program
 from shoal_testing.web import WebClient
 
 REFUSED_PEER = "refused a peer that is not a member"
-
-
-def derived(fleet_file, purpose):
-    """The announce key or the API token of a host with this file."""
-    secrets = tomllib.loads(fleet_file.read_text())["secrets"]
-    return "".join(hmac.new(secret.encode(), f"shoal fleet 1 {purpose}".encode(), hashlib.sha256).hexdigest()[:32] for secret in secrets)
 
 
 class FleetCase(ProgramTest):

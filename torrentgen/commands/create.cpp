@@ -227,8 +227,7 @@ void setup_create(CLI::App& app) {
              "Tracker URL; each -a adds a tier, and commas separate the trackers within a tier");
     add_list(*command, "-w,--web-seed", create.web_seeds, "URL",
              "HTTP URL that serves the content; repeatable");
-    add_list(*command, "--dht-node,--node,--dht-bootstrap", create.dht_nodes, "HOST:PORT",
-             "DHT bootstrap node; repeatable");
+    add_list(*command, "--dht-node", create.dht_nodes, "HOST:PORT", "DHT bootstrap node; repeatable");
     add_size(
         *command, "-p,--piece-size", create.piece_size,
         "Piece size, a multiple of 16KiB; v2 and hybrid need a power of two [5MiB; 4MiB for v2 and hybrid]");

@@ -157,16 +157,13 @@ void setup_edit(CLI::App& app) {
         ->default_str("TORRENT");
     add_list(*command, "-a,--announce,--tracker", options->announce, "URL",
              "Replace all trackers; each -a adds a tier, and commas separate the trackers within a tier");
-    add_list(*command, "--add-announce,--add-tracker", options->add_announce, "URL",
-             "Add a tier of trackers; repeatable");
-    add_list(*command, "--remove-announce,--remove-tracker", options->remove_announce, "URL",
-             "Remove a tracker; repeatable");
-    command->add_flag("--no-announce,--no-tracker", options->no_announce, "Remove all trackers");
+    add_list(*command, "--add-announce", options->add_announce, "URL", "Add a tier of trackers; repeatable");
+    add_list(*command, "--remove-announce", options->remove_announce, "URL", "Remove a tracker; repeatable");
+    command->add_flag("--no-announce", options->no_announce, "Remove all trackers");
     add_list(*command, "-w,--web-seed", options->web_seeds, "URL", "Replace all web seeds; repeatable");
     command->add_flag("--no-web-seed", options->no_web_seeds, "Remove all web seeds");
-    add_list(*command, "--dht-node,--node,--dht-bootstrap", options->dht_nodes, "HOST:PORT",
-             "Replace all DHT nodes; repeatable");
-    command->add_flag("--no-dht-node,--no-dht-bootstrap", options->no_dht_nodes, "Remove all DHT nodes");
+    add_list(*command, "--dht-node", options->dht_nodes, "HOST:PORT", "Replace all DHT nodes; repeatable");
+    command->add_flag("--no-dht-node", options->no_dht_nodes, "Remove all DHT nodes");
     command->add_option("-c,--comment", options->comment, "Set the comment")->type_name("TEXT");
     command->add_flag("--no-comment", options->no_comment, "Remove the comment");
     command->add_option("--date", options->date, "Set the creation date: 'now' or a Unix timestamp")

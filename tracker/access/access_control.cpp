@@ -49,6 +49,8 @@ Role role_of_bearer(fleet::Bearer bearer) {
             return Role::kRead;
         case fleet::Bearer::kHost:
             return Role::kReport;
+        case fleet::Bearer::kPublisher:
+            return Role::kPublish;
         case fleet::Bearer::kOperator:
             return Role::kOperate;
         case fleet::Bearer::kUnknown:

@@ -102,6 +102,15 @@ std::vector<ListedHost> needing_attention(std::vector<ListedHost> hosts) {
     return hosts;
 }
 
+std::vector<HostRelease> host_releases(const Channels& channels, std::int64_t now) {
+    std::vector<HostRelease> releases;
+    for (const ChannelView& channel : channels.table.all())
+        channels.hosts.visit(channel.name, [&](const HostRecord& host) {
+            if (!is_silent(host, now)) releases.push_back({channel.name, host.host, host.name, host.current});
+        });
+    return releases;
+}
+
 std::vector<HostCount> count_hosts(const Channels& channels, std::int64_t now) {
     std::vector<HostCount> counts;
     for (const ChannelView& channel : channels.table.all()) {

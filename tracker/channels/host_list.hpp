@@ -43,6 +43,14 @@ struct HostCount {
     std::int64_t release = 0;  ///< that the state is about
     std::size_t hosts = 0;
 };
+struct HostRelease {
+    std::string channel;
+    std::string host;  ///< its id
+    std::string name;
+    std::int64_t release = 0;  ///< that it uses
+};
+/// Lists the hosts of all channels that are not silent, for the metrics.
+std::vector<HostRelease> host_releases(const Channels& channels, std::int64_t now);
 /// Counts the hosts of all channels by state and release, for the metrics.
 std::vector<HostCount> count_hosts(const Channels& channels, std::int64_t now);
 

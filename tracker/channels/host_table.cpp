@@ -13,11 +13,6 @@ constexpr std::int64_t kMissedReports = 3;
 constexpr std::string_view kReplaced = "replaced";
 constexpr std::string_view kStoppedLabel = "stopped";
 
-auto news_of(const HostRecord& record) {
-    return std::tie(record.name, record.labels, record.state, record.why, record.current, record.newest,
-                    record.sequence, record.place, record.digest);
-}
-
 }  // namespace
 
 bool is_silent(const HostRecord& host, std::int64_t now) {
@@ -83,11 +78,8 @@ bool HostTable::report(HostRecord report) {
     const HostRecord& known = found->second;
     const bool same = known.state == report.state && known.newest == report.newest;
     report.since = same ? known.since : report.seen_at;
-    // The database and other trackers need the time of the last report to tell whether a host is silent. For
-    // an older follower it is enough to write it once in each interval.
-    const bool present =
-        report.interval != 0 || known.seen_at / kMaxReportInterval != report.seen_at / kMaxReportInterval;
-    if (present || news_of(known) != news_of(report)) changed_.insert(key);
+    // The database and other trackers need the time of the last report to tell whether a host is silent.
+    changed_.insert(key);
     // A clone that could not store its new id returns to the old one after a restart.
     if (!known.place.empty() && known.place != report.place) hide_predecessor(report);
     put(std::move(report));
@@ -182,17 +174,6 @@ void HostTable::merge(HostRecord record) {
     if (known != hosts_.end() && record.place.empty()) record.place = known->second.place;
     if (known != hosts_.end() && record.seen_at == known->second.seen_at)
         record.instance = known->second.instance;
-    // An older tracker repeats a report without the fields that it does not know.
-    if (known != hosts_.end() && record.interval == 0 && record.seen_at == known->second.seen_at) {
-        record.interval = known->second.interval;
-        record.permille = known->second.permille;
-        record.rate = known->second.rate;
-    }
-    if (known != hosts_.end() && record.digest.empty() && record.seen_at == known->second.seen_at &&
-        record.sequence == known->second.sequence) {
-        record.digest = known->second.digest;
-        record.checked_at = known->second.checked_at;
-    }
     if (known == hosts_.end() ? hosts_.size() >= most_ : known->second == record) return;
     changed_.insert(key);  // also where this one's is later: the others are told it again
     // Within a second the last that was told counts.

@@ -21,7 +21,7 @@ namespace shoal::tracker {
 bool is_silent(const HostRecord& host, std::int64_t now);
 
 /// The id of the hidden host record that holds a channel's WatcherReport. In this form, the report reaches
-/// the database and other trackers like a host's, and older trackers do not list it.
+/// the database and other trackers like a host's.
 inline constexpr std::string_view kWatcherId = "publish --watch";
 
 /// The last heartbeat of the `publish --watch` of a channel.

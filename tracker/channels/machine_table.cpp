@@ -25,7 +25,7 @@ void assess_machine(ListedMachine& machine, std::int64_t now) {
         if (rank(host.state) < rank(machine.state)) machine.state = host.state;
         if (host.state == "fetching" && host.permille)
             machine.permille = std::min(machine.permille.value_or(*host.permille), *host.permille);
-        if (!host.attention) continue;
+        if (!host.attention || (!host.why.empty() && host.why == machine.report.problem)) continue;
         if (!machine.problem.empty()) machine.problem += "; ";
         machine.problem +=
             host.report.channel + ": " + (host.why.empty() ? std::string(host.state) : host.why);

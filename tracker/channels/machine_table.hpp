@@ -23,7 +23,7 @@ struct MachineReport {
 };
 
 struct ListedMachine {
-    MachineReport report;  ///< of an older daemon, it has only what its channels' reports have
+    MachineReport report;  ///< after the tracker's start, at first only what its channels' reports have
     std::vector<ListedHost> channels;
     std::string_view state = "healthy";      ///< one of kHostStates
     std::string problem{};                   ///< empty: it needs no attention

@@ -126,8 +126,7 @@ struct HostRecord {
     /// The address that it reports from and a digest of its channel directory; empty: unknown. Trackers do
     /// not share it with each other.
     std::string place{};
-    /// The maximum time between two of its reports, in seconds; 0: an older follower, which reports none of
-    /// these three.
+    /// The maximum time between two of its reports, in seconds; 0: not reported.
     std::int64_t interval = 0;
     std::int64_t permille = 0;    ///< of the release that it downloads
     std::int64_t rate = 0;        ///< of that download, in bytes a second

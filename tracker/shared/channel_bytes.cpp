@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "common/text/hex.hpp"
 #include "tracker/shared/bytes.hpp"
 
 namespace shoal::tracker::shared {
@@ -32,8 +33,10 @@ std::string host_value(const HostRecord& record) {
     for (const std::string* text : {&record.host, &record.name, &record.labels, &record.state, &record.why})
         out.text(*text);
     for (const std::int64_t number :
-         {record.current, record.newest, record.sequence, record.since, record.seen_at})
+         {record.current, record.newest, record.sequence, record.since, record.seen_at, record.interval,
+          record.permille, record.rate, record.checked_at})
         out.number(static_cast<std::uint64_t>(number));
+    out.text(record.digest);
     return out.take();
 }
 
@@ -45,11 +48,19 @@ std::optional<HostRecord> read_host(std::string_view channel, std::string_view v
     for (std::string* text : {&record.host, &record.name, &record.labels, &record.state, &record.why})
         *text = in.text();
     bool counts = true;
-    for (std::int64_t* number :
-         {&record.current, &record.newest, &record.sequence, &record.since, &record.seen_at}) {
-        *number = static_cast<std::int64_t>(in.number<std::uint64_t>());
-        counts &= *number >= 0;
+    const auto read_numbers = [&](std::initializer_list<std::int64_t*> numbers) {
+        for (std::int64_t* number : numbers) {
+            *number = static_cast<std::int64_t>(in.number<std::uint64_t>());
+            counts &= *number >= 0;
+        }
+    };
+    read_numbers({&record.current, &record.newest, &record.sequence, &record.since, &record.seen_at});
+    if (!in.at_end()) {  // The stored reports of releases up to 0.6.0 end here.
+        read_numbers({&record.interval, &record.permille, &record.rate, &record.checked_at});
+        record.digest = in.text();
     }
+    counts &= record.interval <= kMaxReportInterval && record.permille <= kWholeRelease &&
+              (record.digest.empty() || from_hex<kReleaseDigestBytes>(record.digest));
     const bool texts = is_id(record.host) && is_id(record.state) && is_line(record.name, kLongestLine) &&
                        is_line(record.why, kLongestLine) && is_line(record.labels, kLongestLabels);
     if (!in.good() || !in.at_end() || !counts || !texts) return std::nullopt;

@@ -11,7 +11,6 @@
 #include "common/base/log.hpp"
 #include "common/text/text.hpp"
 #include "tracker/shared/channel_bytes.hpp"
-#include "tracker/shared/host_details.hpp"
 #include "tracker/shared/record_bytes.hpp"
 #include "tracker/shared/redis_connection.hpp"
 #include "tracker/shared/redis_keys.hpp"
@@ -26,7 +25,6 @@ struct StreamEntry {
     std::optional<std::uint64_t> number;
     std::string_view batch;     ///< of swarms and peers
     std::string_view channels;  ///< or of channels
-    std::string_view host_details;
 };
 
 namespace {
@@ -48,7 +46,6 @@ StreamEntry entry_of(const redisReply& reply) {
         if (name == "n") entry.number = parse_number<std::uint64_t>(value);
         if (name == "b") entry.batch = value;
         if (name == "c") entry.channels = value;
-        if (name == "d") entry.host_details = value;
     }
     return entry;
 }
@@ -148,7 +145,6 @@ void Follower::take(const StreamEntry& entry) {
         refused(1);
         return;
     }
-    shared::add_host_details(entry.host_details, changes->hosts);
     const auto known = numbers_.find(*entry.tracker);
     const bool gap = known != numbers_.end() && *entry.number > known->second + 1;
     numbers_[*entry.tracker] = *entry.number;

@@ -3,7 +3,6 @@
 #include <hiredis/hiredis.h>
 
 #include <cstddef>
-#include <map>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -13,7 +12,6 @@
 #include "common/text/text.hpp"
 #include "tracker/shared/bytes.hpp"
 #include "tracker/shared/channel_bytes.hpp"
-#include "tracker/shared/host_details.hpp"
 #include "tracker/shared/redis_keys.hpp"
 
 namespace shoal::tracker::shared {
@@ -48,8 +46,7 @@ std::optional<ReleaseRecord> release_of(const std::string& channel, std::string_
 void write_channels(const Changes& changes,
                     const std::function<void(const RedisConnection::Arguments&)>& send) {
     for (const std::string& name : changes.removed_channels)
-        send({"DEL", key(kChannelKey, name), key(kHostsKey, name), key(kHostDetailsKey, name),
-              key(kLogKey, name)});
+        send({"DEL", key(kChannelKey, name), key(kHostsKey, name), key(kLogKey, name)});
     for (const ReleaseRecord& record : changes.removed_releases)
         send({"HDEL", key(kChannelKey, record.channel), release_field(record)});
     for (const ChannelRecord& record : changes.channels) {
@@ -65,17 +62,12 @@ void write_channels(const Changes& changes,
             {"HSET", key(kChannelKey, record.channel), release_field(record), value.take() + record.package});
     }
     for (const HostRecord& record : changes.removed_hosts)
-        for (const std::string_view prefix : {kHostsKey, kHostDetailsKey})
-            send({"HDEL", key(prefix, record.channel), record.host});
+        send({"HDEL", key(kHostsKey, record.channel), record.host});
     std::set<std::string_view> touched;
     for (const HostRecord& record : changes.hosts) {
         const std::string hosts = key(kHostsKey, record.channel);
         send({"HSET", hosts, record.host, host_value(record)});
-        const std::string details = key(kHostDetailsKey, record.channel);
-        send({"HSET", details, record.host, host_details_bytes({&record, 1})});
-        if (!touched.insert(record.channel).second) continue;
-        send({"EXPIRE", hosts, kHostsLive});
-        send({"EXPIRE", details, kHostsLive});
+        if (touched.insert(record.channel).second) send({"EXPIRE", hosts, kHostsLive});
     }
     for (const EventRecord& record : changes.events) {
         const std::string log = key(kLogKey, record.channel);
@@ -128,15 +120,7 @@ std::uint64_t load_channels(RedisConnection& connection, ChannelSink& sink) {
                 }
             }
         };
-        const RedisReply stored = connection.command({"HGETALL", key(kHostDetailsKey, name)});
-        std::map<std::string_view, std::string_view> details;
-        for (const auto& [host, bytes] : pairs_of(*stored)) details.emplace(host, bytes);
-        each({"HVALS", key(kHostsKey, name)}, [&](std::string_view channel, std::string_view value) {
-            auto host = read_host(channel, value);
-            if (const auto found = host ? details.find(host->host) : details.end(); found != details.end())
-                add_host_details(found->second, {&*host, 1});
-            return host;
-        });
+        each({"HVALS", key(kHostsKey, name)}, read_host);
         each({"ZRANGE", key(kLogKey, name), "0", "-1"}, read_event);
     }
     return bad;

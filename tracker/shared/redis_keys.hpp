@@ -15,7 +15,6 @@ constexpr std::string_view kSwarm = "shoal:swarm:";
 constexpr std::string_view kPeers = "shoal:peers:";
 constexpr std::string_view kChannelKey = "shoal:channel:";
 constexpr std::string_view kHostsKey = "shoal:hosts:";
-constexpr std::string_view kHostDetailsKey = "shoal:host-details:";
 constexpr std::string_view kLogKey = "shoal:log:";
 constexpr std::string_view kLeaseKey = "shoal:lease:";
 

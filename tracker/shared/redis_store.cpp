@@ -16,7 +16,6 @@
 #include "common/text/text.hpp"
 #include "tracker/model/release_name.hpp"
 #include "tracker/shared/channel_bytes.hpp"
-#include "tracker/shared/host_details.hpp"
 #include "tracker/shared/redis_channels.hpp"
 #include "tracker/shared/redis_keys.hpp"
 #include "tracker/shared/redis_master.hpp"
@@ -316,7 +315,7 @@ void RedisStore::write_channel_parts(const Changes& changes) {
         send({"MULTI"});
         shared::write_channels(part,
                                [this](const RedisConnection::Arguments& arguments) { send(arguments); });
-        tell("c", shared::channel_batch_bytes(part), shared::host_details_bytes(part.hosts));
+        tell("c", shared::channel_batch_bytes(part));
         commit();
         part.clear();
     };
@@ -344,9 +343,9 @@ void RedisStore::commit() {
     drain();
 }
 
-void RedisStore::tell(std::string_view field, const std::string& batch, std::string_view host_details) {
+void RedisStore::tell(std::string_view field, const std::string& batch) {
     send({"XADD", shared::kChanges, "MAXLEN", "~", kStreamLength, "*", "t", hex(options_.tracker), "n",
-          std::to_string(++batches_), field, batch, "d", host_details});
+          std::to_string(++batches_), field, batch});
 }
 
 void RedisStore::write_part(const shared::Batch& part) {

@@ -80,7 +80,7 @@ class RedisStore final : public Store {
     /// Ends the transaction that MULTI began.
     void commit();
     /// @param batch  for the other trackers, in this field of the stream's entry
-    void tell(std::string_view field, const std::string& batch, std::string_view host_details = {});
+    void tell(std::string_view field, const std::string& batch);
     void send(const RedisConnection::Arguments& arguments);
     void write_swarm(const SwarmRecord& swarm);
     void drain();

@@ -26,6 +26,7 @@ constexpr const char* kNowhere = ":memory:";
 
 FileLock lock_database(const fs::path& file) {
     FileLock lock(file, 0600);
+    lock.admit_sqlite();
     if (lock.state() == FileLock::State::kBusy) {
         throw Error(ExitCode::kFileSystem, file.native(), "another tracker is using this database",
                     "stop it, or choose another file with --db");

@@ -17,6 +17,7 @@ add_library(shoal_tracker_web STATIC
   host_routes.cpp
   json_answer.cpp
   lease_routes.cpp
+  partial_uploads.cpp
   registration.cpp
   routes.cpp
   status_json.cpp

@@ -75,7 +75,7 @@ void AnswerRoutes::put(const AnswerKey& key, const http::Request& request, http:
 
 void AnswerRoutes::get(const AnswerKey& key, http::Response& response) const {
     auto answer = table_.get(key);
-    // An unknown key gets an empty body, so that mirrors can tell it from the 404 of an older tracker.
+    // An unknown key gets an empty body.
     response.content_type = "application/octet-stream";
     response.headers.emplace_back("X-Content-Type-Options", "nosniff");
     response.headers.emplace_back("Shoal-Time", std::to_string(answer ? answer->time : 0));

@@ -13,6 +13,7 @@
 #include "common/text/dump_json.hpp"
 #include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
+#include "tracker/channels/host_list.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/web/api_query.hpp"
 #include "tracker/web/credentials.hpp"
@@ -40,6 +41,7 @@ Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& 
          std::function<Vitals()> vitals, std::function<bool()> persist)
     : swarms_(swarms),
       access_(access),
+      channel_state_(channels),
       leases_(leases),
       admin_token_(std::move(admin_token)),
       now_(std::move(now)),
@@ -60,7 +62,8 @@ Api::Api(SwarmTable& swarms, AccessControl& access, Channels& channels, Leases& 
                      // In a fleet, the gate has checked the token.
                      return access_.is_closed() || role_of(request) >= needed ||
                             (is_local_caller(request) && (needed == Role::kRead || is_own_user(request)));
-                 }}) {}
+                 },
+                 std::bind_front(&Api::body_limit, this)}) {}
 
 bool Api::owns(std::string_view path) {
     return path == "/api" || path.starts_with("/api/");
@@ -134,6 +137,12 @@ void Api::refuse(const http::Request& request, http::Response& response) const {
 void Api::publish() {
     channels_.remind();
     if (channel_->subscribers() > 0) channel_->publish("fleet", fleet());
+}
+
+Vitals Api::vitals_with_hosts() const {
+    Vitals vitals = vitals_();
+    vitals.host_releases = host_releases(channel_state_, now_());
+    return vitals;
 }
 
 std::vector<SwarmView> Api::registered(std::size_t most) const {

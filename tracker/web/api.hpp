@@ -55,6 +55,8 @@ class Api {
     void tell_channel(std::string_view name) { channels_.tell(name); }
 
     [[nodiscard]] Vitals vitals() const { return vitals_(); }
+    /// Adds the release of each host, which only the metrics need.
+    [[nodiscard]] Vitals vitals_with_hosts() const;
     /// The registered torrents with their progress, for the metrics: the first `most` of the list.
     [[nodiscard]] std::vector<SwarmView> registered(std::size_t most) const;
 
@@ -79,6 +81,7 @@ class Api {
 
     SwarmTable& swarms_;
     AccessControl& access_;
+    const Channels& channel_state_;
     Leases& leases_;
     std::optional<std::string> admin_token_;
     std::function<UnixSeconds()> now_;

@@ -9,6 +9,7 @@
 
 #include "channel/ed25519.hpp"
 #include "common/base/error.hpp"
+#include "common/base/version.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
@@ -127,6 +128,33 @@ bool ChannelRoutes::may_use(const http::Request& request, std::string_view name,
 }
 
 void ChannelRoutes::handle(const http::Request& request, http::Response& response) {
+    response.headers.emplace_back(kVersionField, version());
+    // An old host's reports are taken, so that the operator sees it, and `fleet join` finds it.
+    const bool is_report = !reads(request) && request.query == (request.path == kHostsPath ? "" : "host");
+    if (const std::string advice = upgrade_advice(request); !advice.empty() && !is_report) {
+        response.reason = "This shoal is too old: upgrade it with 'shoal fleet join' or its package";
+        return answer_error(response, 426, "this machine " + advice);
+    }
+    const std::string upload(request.header(channel::kUploadHeader));
+    if (upload.empty() || request.method != "PUT") return route(request, response);
+    if (!calls_.allows(request, Role::kPublish, response)) return;
+    const std::string body = uploads_.take(upload);
+    if (body.empty()) return answer_error(response, 400, "parts of the body are missing: send it again");
+    http::Request whole = request;
+    whole.body = body;
+    route(whole, response);
+}
+
+void ChannelRoutes::take_part(const http::Request& request, http::Response& response) {
+    if (!calls_.allows(request, Role::kPublish, response)) return;
+    const std::string upload(request.header(channel::kUploadHeader));
+    if (request.query == "first-part") uploads_.take(upload);  // of an interrupted attempt
+    if (!uploads_.append(upload, request.body, calls_.body_limit(request), calls_.now()))
+        return answer_error(response, 413, "the parts are larger than a body may be");
+    answer_json(response, "{}");
+}
+
+void ChannelRoutes::route(const http::Request& request, http::Response& response) {
     if (request.path == kHostsPath) return hosts(request, response);
     if (request.path == kChannels) {
         if (reads(request)) return list(request, response);
@@ -142,13 +170,13 @@ void ChannelRoutes::handle(const http::Request& request, http::Response& respons
     if (reads(request)) return read(request, name, response);
     if (request.method == "PUT" && request.query == "release") return take_release(request, name, response);
     if (request.method == "PUT") return publish(request, name, response);
-    // Not PUT: an older tracker would read the body as a publication.
+    if (request.method == "POST" && (request.query == "first-part" || request.query == "next-part"))
+        return take_part(request, response);
     if (request.method == "POST" && request.query == "watcher")
         return take_heartbeat(request, name, response);
     if (request.method == "POST" && request.query == "recover")
         return recover_release(request, name, response);
     if (request.method == "POST" && request.query == "change") return take_change(request, name, response);
-    // Not DELETE: an older tracker would ignore the query and remove the channel.
     if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
     answer_method_not_allowed(response, "GET, HEAD, PUT, DELETE");
@@ -162,14 +190,10 @@ void ChannelRoutes::list(const http::Request& request, http::Response& response)
         std::vector<ListedHost> hosts = list_hosts(channels_.hosts, view, now);
         nlohmann::ordered_json one = channel_status(view, hosts, channels_.hosts, now);
         hosts = needing_attention(std::move(hosts));
-        one["failed"] = nlohmann::json::array();
         one["attention"] = {{"total", hosts.size()}, {"hosts", nlohmann::json::array()}};
         constexpr std::size_t kNamed = 10;
         hosts.resize(std::min(hosts.size(), kNamed));
-        for (const ListedHost& host : hosts) {
-            one["attention"]["hosts"].push_back(host_json(host));
-            if (host.state == "failed") one["failed"].push_back(host_json(host));
-        }
+        for (const ListedHost& host : hosts) one["attention"]["hosts"].push_back(host_json(host));
         out["channels"].push_back(std::move(one));
     }
     answer_json(response, dump_json(out));
@@ -213,6 +237,7 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
         const std::int64_t now = calls_.now();
         nlohmann::ordered_json out =
             channel_status(*view, list_hosts(channels_.hosts, *view, now), channels_.hosts, now);
+        out["max_body_bytes"] = calls_.body_limit(request);
         out["awaits_reports"] = recovery_.awaits_reports(name, channels_.hosts.of(name), now);
         return answer_json(response, dump_json(out));
     }
@@ -355,6 +380,10 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
         if (has_head) recovery_.report_taken(name, is_ahead && host.sequence > view->used.sequence, now);
         if (calls_.lacks_newest_secret(request)) note_missing_secret(host);
         if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
+        if (const std::string advice = upgrade_advice(request); !advice.empty() && host.state != kLeftState) {
+            host.state = "waiting";
+            host.why = advice;
+        }
         if (host.state == kLeftState)
             channels_.hosts.forget(host.channel, host.host, host.seen_at);
         else if (!channels_.hosts.report(std::move(host)))
@@ -467,6 +496,7 @@ void ChannelRoutes::tell(std::string_view name) {
 
 void ChannelRoutes::remind() {
     handout_.expire(calls_.now());
+    uploads_.expire(calls_.now());
     constexpr unsigned kEvery = 15;
     if (++seconds_ < kEvery) return;
     seconds_ = 0;

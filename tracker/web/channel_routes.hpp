@@ -15,6 +15,7 @@
 #include "tracker/channels/package_handout.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/web/head_streams.hpp"
+#include "tracker/web/partial_uploads.hpp"
 
 namespace shoal::tracker {
 
@@ -33,6 +34,8 @@ class ChannelRoutes {
         std::function<bool(const http::Request&)> lacks_newest_secret;
         /// Whether the request needs no access key for what this role may do.
         std::function<bool(const http::Request&, Role)> is_trusted;
+        /// How many bytes a body from the same sender may have.
+        std::function<std::size_t(const http::Request&)> body_limit;
     };
 
     ChannelRoutes(Channels& channels, Calls calls);
@@ -61,6 +64,8 @@ class ChannelRoutes {
   private:
     /// Whether the channel exists for the sender of the request.
     [[nodiscard]] bool may_use(const http::Request& request, std::string_view name, Role needed) const;
+    void route(const http::Request& request, http::Response& response);
+    void take_part(const http::Request& request, http::Response& response);
     void list(const http::Request& request, http::Response& response) const;
     void put_root(const http::Request& request, http::Response& response);
     void read(const http::Request& request, std::string_view name, http::Response& response);
@@ -88,6 +93,7 @@ class ChannelRoutes {
     PackageHandout handout_;
     HeadStreams streams_{channels_.table};
     MachineTable machines_;
+    PartialUploads uploads_;
     unsigned seconds_ = 0;  ///< since the last reminder; of the thread that calls remind()
 };
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/fleet/tracker_certificate.hpp"
 #include "tracker/access/access_control.hpp"
 #include "tracker/web/api.hpp"
 #include "tracker/web/json_answer.hpp"
@@ -20,8 +21,17 @@ void FleetGate::refresh(bool force) {
     if (current == applied_ && !has_new_token) return;
     access_.set_own_token(own_token_.token());
     applied_ = std::move(current);
+    identity_.reset();
     access_.set_fleet(applied_);
     for (const auto& stream : streams_) stream->disconnect_all();
+}
+
+std::shared_ptr<const std::string> FleetGate::tls_identity() {
+    refresh();
+    const Lock lock(mutex_);
+    if (!identity_ && applied_ && !applied_->file().secrets.empty())
+        identity_ = std::make_shared<const std::string>(fleet::tracker_identity(applied_->file()));
+    return identity_;
 }
 
 bool FleetGate::admits(const http::Request& request, http::Response& response) {

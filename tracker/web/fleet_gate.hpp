@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <memory>
 #include <set>
+#include <string>
 
 #include "common/base/mutex.hpp"
 #include "common/fleet/watched_fleet.hpp"
@@ -28,6 +29,9 @@ class FleetGate {
     /// authenticate again. @param force  see WatchedFleet::refresh()
     void refresh(bool force = false);
 
+    /// See fleet::tracker_identity(). Null without a fleet.
+    [[nodiscard]] std::shared_ptr<const std::string> tls_identity();
+
     /// If it returns false, it has written the response, which tells nothing about the content.
     [[nodiscard]] bool admits(const http::Request& request, http::Response& response);
     /// Must see the response to every admitted request.
@@ -40,6 +44,7 @@ class FleetGate {
     Mutex mutex_;
     OwnToken own_token_ SHOAL_GUARDED_BY(mutex_);
     std::shared_ptr<const fleet::Fleet> applied_ SHOAL_GUARDED_BY(mutex_);
+    std::shared_ptr<const std::string> identity_ SHOAL_GUARDED_BY(mutex_);  ///< made when it is first needed
     std::set<std::shared_ptr<http::EventChannel>> streams_ SHOAL_GUARDED_BY(mutex_);
 };
 

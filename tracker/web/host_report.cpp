@@ -99,7 +99,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body, std
     if (host.host.empty()) throw refused("host", "is empty");
     if (host.host == kWatcherId) throw refused("host", "is reserved");
     host.name = text_of(from, "name", kMostName);
-    if (from.contains("place")) host.place = text_of(from, "place", kMostHost);  // older followers send none
+    if (from.contains("place")) host.place = text_of(from, "place", kMostHost);
     if (from.contains("instance")) host.instance = text_of(from, "instance", kMostHost);
     if (continues != nullptr) *continues = from.value("continues", json()) == true;
     host.state = text_of(from, "state", kMostHost);

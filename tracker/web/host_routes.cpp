@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/version.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
@@ -26,6 +27,15 @@ MachineReport read_machine_report(const nlohmann::json& body, std::int64_t now) 
 }
 
 }  // namespace
+
+std::string upgrade_advice(const http::Request& request) {
+    constexpr std::string_view kProduct = "shoal/";
+    constexpr std::size_t kMaxVersion = 20;
+    const std::string_view agent = request.header("User-Agent");
+    if (!agent.starts_with(kProduct) || !is_too_old(agent.substr(kProduct.size()))) return {};
+    return "runs shoal " + printable(agent.substr(kProduct.size()), kMaxVersion) +
+           ", which is too old: upgrade it with 'shoal fleet join' or its package";
+}
 
 void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view query, std::int64_t now,
                   http::Response& response) {
@@ -59,6 +69,7 @@ void take_host_reports(const http::Request& request, bool is_trusted, MachineTab
     const nlohmann::json body = try_parse_json(request.body);
     MachineReport report = read_machine_report(body, now);
     if (report.host.empty()) return answer_error(response, 400, "'host' is missing");
+    if (const std::string advice = upgrade_advice(request); !advice.empty()) report.problem = advice;
     const bool has_left = body.value("left", false);
     if (has_left && !is_trusted) return answer_error(response, 401, "'left' needs a token");
     if (has_left) {

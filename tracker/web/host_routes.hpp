@@ -10,6 +10,9 @@ namespace shoal::tracker {
 
 inline constexpr std::string_view kHostsPath = "/api/v1/hosts";
 
+/// Returns "runs shoal 0.6.0, ..." for a request from a version that is too old, and otherwise nothing.
+std::string upgrade_advice(const http::Request& request);
+
 /// Answers GET with the table of hosts. The query "brief" leaves out their channels.
 void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view query, std::int64_t now,
                   http::Response& response);

@@ -51,7 +51,7 @@ void write_metrics(const Api& api, http::Response& response) {
     // Each has some 14 samples: more torrents would be more than a scrape should carry.
     constexpr std::size_t kMostTorrents = 1000;
     response.content_type = "text/plain; version=0.0.4; charset=utf-8";
-    response.body = metrics_text(api.vitals(), api.registered(kMostTorrents));
+    response.body = metrics_text(api.vitals_with_hosts(), api.registered(kMostTorrents));
 }
 
 void write_health(const Vitals& vitals, http::Response& response) {

@@ -116,7 +116,6 @@ Json swarm_object(const SwarmView& swarm) {
     out["registered"] = swarm.registered;
     out["name"] = swarm.registered ? Json(swarm.name) : Json(nullptr);
     out["size"] = swarm.size == 0 ? Json(nullptr) : Json(swarm.size);
-    out["size_known"] = swarm.registered;
     out["seeds"] = swarm.counts.complete;
     out["leechers"] = swarm.counts.incomplete;
     out["downloaders"] = swarm.counts.downloaders;
@@ -187,7 +186,6 @@ Json program_object(const Vitals& vitals, UnixSeconds now) {
     out["announces"] = vitals.http_announces + vitals.udp_announces;
     out["refused"] = vitals.http_failures + vitals.udp_errors;
     out["refused_by_reason"] = reasons_array(vitals);
-    out["store_healthy"] = vitals.store_healthy;
     out["store"] = store_object(vitals, now);
     return out;
 }

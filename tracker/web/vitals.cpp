@@ -214,9 +214,6 @@ void write_requests(const Vitals& vitals, Page& page) {
     page.metric("shoal_tracker_scrapes_total", "counter", "Scrapes that were answered.");
     page.sample({{"protocol", "http"}}, vitals.http_scrapes);
     page.sample({{"protocol", "udp"}}, vitals.udp_scrapes);
-    page.metric("shoal_tracker_failures_total", "counter", "Announces and scrapes that were refused.");
-    page.sample({{"protocol", "http"}}, vitals.http_failures);
-    page.sample({{"protocol", "udp"}}, vitals.udp_errors);
     write_reasons(vitals, page);
     page.counter("shoal_tracker_udp_connects_total", "Connection ids given out over UDP.",
                  vitals.udp_connects);
@@ -269,6 +266,11 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
                          {"release", std::to_string(count.release)},
                          {"state", count.state}},
                         count.hosts);
+        page.metric("shoal_tracker_host_release", "gauge",
+                    "The release of a channel that a host uses, or 0. Silent hosts are left out.");
+        for (const HostRelease& one : vitals.host_releases)
+            page.sample({{"channel", one.channel}, {"host", one.name}, {"id", one.host}},
+                        static_cast<std::uint64_t>(one.release));
     }
     if (!vitals.watcher_states.empty()) {
         page.metric("shoal_tracker_channel_watcher", "gauge",

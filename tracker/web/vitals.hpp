@@ -60,6 +60,7 @@ struct Vitals {
     std::optional<std::int64_t> certificate_expires;  ///< Unix seconds; nothing without TLS
     std::uint64_t resident_bytes = 0;
     std::vector<HostCount> channel_hosts;                    ///< that follow channels
+    std::vector<HostRelease> host_releases;                  ///< only for the metrics
     std::map<std::string, std::string_view> watcher_states;  ///< by channel
     std::vector<ChannelExpiry> channel_expiries;
 };

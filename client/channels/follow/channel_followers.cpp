@@ -15,6 +15,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_copy.hpp"
 #include "client/receive/staging/finish_tree.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/current_umask.hpp"
@@ -58,6 +59,7 @@ void ChannelFollowers::load() {
             const channel::SignedRoot root = channel::read_signed_root(record.root, "the channel's file");
             FollowHooks hooks = store_.hooks(root.root.name);
             record.folder = plain_folder(record.folder);
+            store_.back_up(root.root.name, record);
             insert(std::move(record), std::move(hooks)).follower->go_on();
         } catch (const std::exception& failure) {
             log::error("a channel is not followed any more", {{"why", failure.what()}});
@@ -111,7 +113,7 @@ std::vector<int> ChannelFollowers::file_descriptors() const {
 }
 
 void ChannelFollowers::work(Time now) {
-    for (const fetch::HttpLoop::News& news : http_.take(now)) {
+    for (const fetch::HttpLoop::News& news : http_.take()) {
         departures_.take(news, now);
         for (auto& [name, one] : followed_) take(one, news, now);
     }
@@ -140,7 +142,7 @@ void ChannelFollowers::work(Time now) {
         one.follower->look();
         report(one, now, false);
     }
-    http_.flush(now);
+    http_.flush();
 }
 
 void ChannelFollowers::report_host(Time now) {
@@ -149,6 +151,25 @@ void ChannelFollowers::report_host(Time now) {
         now + std::chrono::duration_cast<Time::duration>(client::kReportInterval * (0.5 + 0.1 * random_()));
     for (const std::string& tracker : fleet_.trackers({})) http_.report_host(tracker);
     for (auto& [name, one] : followed_) one.reports->advance(now);
+}
+
+void ChannelFollowers::report_now() {
+    fleet_.reload();
+    for (auto& [name, one] : followed_) update_trackers(one);
+    http_.forget_answers();
+    report_host(std::chrono::steady_clock::now());
+}
+
+void ChannelFollowers::report_departure() const {
+    const auto fleet = fleet_.current();
+    if (!fleet || !has_unfollowed_ || !followed_.empty()) return;
+    for (const std::string& tracker : fleet->file().trackers) {
+        try {
+            client::forget_host(tracker, *fleet, host_);
+        } catch (const Error& failure) {
+            log::warning("a tracker may still list this host", {{"why", failure.what()}});
+        }
+    }
 }
 
 void ChannelFollowers::tick(Time now) {
@@ -163,7 +184,7 @@ void ChannelFollowers::tick(Time now) {
     }
     items_.tick(now);
     departures_.tick(now);
-    http_.flush(now);
+    http_.flush();
 }
 
 void ChannelFollowers::report(Followed& one, Time now, bool all) {
@@ -345,6 +366,7 @@ void ChannelFollowers::unfollow(std::string_view channel) {
     departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
                     std::chrono::steady_clock::now());
     followed_.erase(found);
+    has_unfollowed_ = true;
     log::info("channel unfollowed", {{"channel", std::string(channel)}});
 }
 
@@ -352,6 +374,7 @@ std::vector<FollowView> ChannelFollowers::followed() const {
     std::vector<FollowView> all;
     for (const auto& [name, one] : followed_) {
         FollowView view = one.follower->view();
+        view.root_digest = sha256_hex(channel::read_unfinished_root(one.follower->record().root, name).bytes);
         if (is_deaf(one)) view.tracker_trouble = one.feeds.front()->trouble();
         for (const auto& roots : one.roots)
             if (view.tracker_trouble.empty()) view.tracker_trouble = roots->trouble();

@@ -53,10 +53,17 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     /// Once a second.
     void tick(Time now);
 
+    /// For a daemon that stops. If it has just unfollowed its last channel, the host is being taken away, and
+    /// the fleet's trackers are not to miss it.
+    void report_departure() const;
+
     void follow(const FollowRequest& request) override;
     void unfollow(std::string_view channel) override;
     [[nodiscard]] std::vector<FollowView> followed() const override;
-    [[nodiscard]] HostView host() const override { return {host_, http_.report_failure()}; }
+    [[nodiscard]] HostView host() const override {
+        return {host_, http_.report_failure(fleet_.trackers({}))};
+    }
+    void report_now() override;
     std::vector<UnfollowedRelease> clean(std::string_view channel, ReleaseDeletion deletion) override {
         return clean_unfollowed(store_, channel, deletion);
     }
@@ -146,6 +153,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     std::int64_t last_job_ = 0;
     std::int64_t last_hook_ = 0;
     client::Departures departures_;
+    bool has_unfollowed_ = false;
     std::map<std::string, Followed, std::less<>> followed_;
 };
 

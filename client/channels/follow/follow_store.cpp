@@ -25,6 +25,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostBytes = 4u << 20;
 constexpr const char* kFolder = "channels";
 constexpr const char* kHost = "host";
+constexpr const char* kBackupNote = "joined";
 
 /// "camera/latest" -> "camera+latest": no name of a channel holds a '+'.
 std::string file_name(std::string_view channel, std::string_view ending) {
@@ -45,7 +46,8 @@ void remove_file(const fs::path& path) {
 
 }  // namespace
 
-FollowStore::FollowStore(const fs::path& state_folder) : folder_(state_folder / kFolder) {
+FollowStore::FollowStore(const fs::path& state_folder)
+    : folder_(state_folder / kFolder), backup_(backup_directory(state_folder)) {
     make_directories(folder_);
     // Whoever writes here has programs run: nobody but the owner, whatever the umask.
     ::chmod(folder_.c_str(), S_IRWXU | S_IRGRP | S_IXGRP);
@@ -70,9 +72,37 @@ std::vector<FollowRecord> FollowStore::load(std::string_view extension) const {
 
 void FollowStore::save(std::string_view channel, const FollowRecord& record) const {
     write_file_atomically(folder_ / file_name(channel, ".json"), write_record(record), Overwrite::kYes, 0600);
+    back_up(channel, record);
+}
+
+void FollowStore::back_up(std::string_view channel, const FollowRecord& record) const try {
+    if (backup_.empty()) return;
+    FollowRecord settings;
+    settings.root = record.root;
+    settings.folder = record.folder;
+    settings.placement = record.placement;
+    settings.labels = record.labels;
+    const std::string hooks_name = file_name(channel, ".hooks");
+    const std::map<std::string, std::string> files{{file_name(channel, ".json"), write_record(settings)},
+                                                   {hooks_name, write_hooks(hooks(channel))},
+                                                   {kHost, read_file(folder_ / kHost, kMostBytes)}};
+    std::string all;
+    for (const auto& [name, text] : files) all += text;
+    std::string& stored = backed_up_[std::string(channel)];
+    if (stored == all) return;
+    make_directories(backup_ / kFolder);
+    for (const auto& [name, text] : files)
+        write_file_atomically(backup_ / kFolder / name, text, Overwrite::kYes, 0600);
+    stored = all;
+} catch (const Error& failure) {
+    log::warning("the channel would be lost with the state directory",
+                 {{"channel", std::string(channel)}, {"why", failure.what()}});
 }
 
 void FollowStore::remove(std::string_view channel) const {
+    backed_up_.erase(std::string(channel));
+    for (const char* const ending : {".json", ".hooks"})
+        if (!backup_.empty()) remove_file(backup_ / kFolder / file_name(channel, ending));
     remove_file(folder_ / file_name(channel, ".json"));
     remove_hooks(channel);
     sync_folder(folder_);
@@ -123,8 +153,30 @@ std::string FollowStore::host_id(std::string_view host_name) const {
     std::error_code error;
     if (!fs::exists(path, error)) replace_host_id();
     constexpr std::size_t kDigits = 16;
-    const std::string seed = fmt::format("{}\n{}", read_file(path, kMostBytes), host_name);
+    const std::string seed =
+        fmt::format("{}\n{}", read_file(path, kMostBytes),
+                    backup_.empty() ? std::string(host_name) : backup_.filename().string());
     return sha256_hex(seed).substr(0, kDigits);
+}
+
+fs::path backup_directory(const fs::path& state_folder) {
+    std::error_code unknown;
+    return fs::exists(state_folder / kBackupNote, unknown) ? read_file(state_folder / kBackupNote, kMostBytes)
+                                                           : "";
+}
+
+void use_backup_directory(const fs::path& state_folder, const fs::path& directory) {
+    if (backup_directory(state_folder) == directory) return;
+    make_directories(state_folder / kFolder);
+    if (!fs::exists(state_folder / "state.db"))
+        for (const std::string& name : names_in(directory / kFolder))
+            write_file_atomically(state_folder / kFolder / name,
+                                  read_file(directory / kFolder / name, kMostBytes), Overwrite::kYes, 0600);
+    write_file_atomically(state_folder / kBackupNote, directory.native(), Overwrite::kYes);
+}
+
+void discard_backup(const fs::path& directory) {
+    delete_recursively(directory / kFolder);
 }
 
 fs::path hooks_path(const fs::path& state_folder, std::string_view channel) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,20 +28,34 @@ class FollowStore {
     void forget_unfollowed(const FollowRecord& record) const;
     void save(std::string_view channel, const FollowRecord& record) const;
     void remove(std::string_view channel) const;
+    /// On a joined host, copies a channel's settings and the host's id to backup_directory(), unless they are
+    /// there already. save() does that too. A failure is only logged.
+    void back_up(std::string_view channel, const FollowRecord& record) const;
 
     /// None where there is no such file. One that is not a file of ours or of root's is an Error (kUsage).
     [[nodiscard]] FollowHooks hooks(std::string_view channel) const;
     void remove_hooks(std::string_view channel) const;
 
     /// What tells this machine from others: 16 hex digits that stay as long as the folder and the machine's
-    /// name do. So a machine that was cloned is another one as soon as it has a name of its own.
+    /// name do. So a machine that was cloned is another one as soon as it has a name of its own. A joined
+    /// host keeps the id of the name with which it has joined.
     [[nodiscard]] std::string host_id(std::string_view host_name) const;
     /// Makes host_id() return a new value, for a clone that has kept its name.
     void replace_host_id() const;
 
   private:
     std::filesystem::path folder_;
+    std::filesystem::path backup_;  ///< empty unless the host has joined
+    /// What back_up() has stored of each channel, so that a release does not touch the home.
+    mutable std::map<std::string, std::string, std::less<>> backed_up_;
 };
+
+/// `shoal fleet join` gives a host a directory in the user's home, which outlasts a scratch disk and has the
+/// host's name. Returns it, or an empty path if the state is not that of a joined host.
+std::filesystem::path backup_directory(const std::filesystem::path& state_folder);
+/// Gives a state that directory. An empty state gets the channels from there.
+void use_backup_directory(const std::filesystem::path& state_folder, const std::filesystem::path& directory);
+void discard_backup(const std::filesystem::path& directory);
 
 /// Where who may write it puts the programs for a channel.
 std::filesystem::path hooks_path(const std::filesystem::path& state_folder, std::string_view channel);

@@ -100,7 +100,11 @@ void ReleaseFolders::point_link_to(std::string_view content) const {
     const fs::path next = folder_ / kNext;
     std::error_code error;
     if (fs::exists(fs::symlink_status(next, error))) delete_all(next);
-    if (::symlink(std::string(content).c_str(), next.c_str()) != 0) throw file_error(next.string(), errno);
+    if (::symlink(std::string(content).c_str(), next.c_str()) != 0) {
+        if (errno != ENOSYS && errno != EOPNOTSUPP) throw file_error(next.string(), errno);
+        throw Error(ExitCode::kFileSystem, folder_.string(), "its file system has no symbolic links",
+                    "follow the channel in another directory");
+    }
     if (fs::is_directory(fs::symlink_status(link(), error))) {
         if (exchange(next)) put_away(next);
     } else if (::rename(next.c_str(), link().c_str()) != 0) {

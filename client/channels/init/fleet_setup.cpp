@@ -14,6 +14,7 @@
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/fleet.hpp"
+#include "common/fleet/tracker_certificate.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/local_user.hpp"
 #include "common/text/text.hpp"
@@ -42,6 +43,12 @@ std::string create_token(const fs::path& path) {
     return sha256_hex(token);
 }
 
+/// For curl, Prometheus and other programs that reach the tracker with TLS.
+void write_authorities(const OperatorFiles& files, const FleetFile& file) {
+    write_file_atomically(files.directory / "tracker-ca.pem", fleet::tracker_authorities(file),
+                          Overwrite::kYes, kPrivateFile);
+}
+
 /// The new file keeps the owner, group and mode of the old one, on which the services' access depends.
 /// Only the user's primary group, which nobody has chosen and all users may share, loses its access.
 void edit_fleet_file(const fs::path& link_or_file, const std::function<void(FleetFile&)>& edit) {
@@ -63,10 +70,22 @@ void edit_fleet_file(const fs::path& link_or_file, const std::function<void(Flee
         throw file_error(path.string(), error);
     }
     sync_folder(path.parent_path());
+    if (const OperatorFiles files(link_or_file); fs::is_directory(files.directory))
+        write_authorities(files, file);
 }
 
 fs::path client_url_file(const fs::path& path, const std::string& name) {
     return OperatorFiles(path).directory / (name + ".url");
+}
+
+fs::path publisher_token_file(const fs::path& path, const std::string& name) {
+    return OperatorFiles(path).directory / (name + ".publish.token");
+}
+
+void require_operator_files(const OperatorFiles& files) {
+    if (!fs::is_directory(files.directory))
+        throw Error(ExitCode::kUsage, files.directory.string(), "it is missing",
+                    "run this command where 'shoal init' ran");
 }
 
 }  // namespace
@@ -96,6 +115,7 @@ void create_fleet(const fs::path& path, const std::vector<std::string>& trackers
         file.operator_token_sha256 = create_token(files.token);
         file.read_token_sha256 = create_token(files.read_token);
         file.secrets = {fleet::new_secret()};
+        write_authorities(files, file);
         write_file_atomically(path, fleet::fleet_file_text(file), Overwrite::kNo, kPrivateFile);
     } catch (const Error&) {
         delete_recursively(files.directory);
@@ -108,14 +128,7 @@ void create_fleet(const fs::path& path, const std::vector<std::string>& trackers
 }
 
 void set_fleet_tls(const fs::path& path, bool tls) {
-    edit_fleet_file(path, [&](FleetFile& file) {
-        if (tls && !file.clients.empty())
-            throw Error(
-                ExitCode::kUsage, "--tls",
-                fmt::format("the standard client '{}' could no longer connect", file.clients.front().name),
-                "remove it first with --revoke");
-        file.tls = tls;
-    });
+    edit_fleet_file(path, [&](FleetFile& file) { file.tls = tls; });
 }
 
 std::size_t add_secret(const fs::path& path) {
@@ -145,9 +158,7 @@ std::size_t retire_secrets(const fs::path& path) {
 
 void replace_tokens(const fs::path& path) {
     edit_fleet_file(path, [files = OperatorFiles(path)](FleetFile& file) {
-        if (!fs::is_directory(files.directory))
-            throw Error(ExitCode::kUsage, files.directory.string(), "it is missing",
-                        "run this command where 'shoal init' ran");
+        require_operator_files(files);
         file.operator_token_sha256 = create_token(files.token);
         file.read_token_sha256 = create_token(files.read_token);
     });
@@ -165,9 +176,6 @@ fs::path admit_client(const fs::path& path, const std::string& client) {
                     "name the client's address");
     fs::path urls = client_url_file(path, name);
     edit_fleet_file(path, [&](FleetFile& file) {
-        if (file.tls)
-            throw Error(ExitCode::kUsage, "--admit", "a standard client cannot join a fleet with TLS",
-                        "run shoal on that machine, or turn TLS off with 'shoal init --no-tls'");
         if (std::ranges::count(file.clients, name, &StandardClient::name) != 0)
             throw Error(ExitCode::kUsage, "--admit", fmt::format("'{}' is admitted already", name),
                         "choose another name, or remove it first with --revoke");
@@ -182,13 +190,26 @@ fs::path admit_client(const fs::path& path, const std::string& client) {
     return urls;
 }
 
-void revoke_client(const fs::path& path, const std::string& name) {
+fs::path add_publisher(const fs::path& path, const std::string& name) {
+    if (!fleet::is_client_name(name))
+        throw Error(ExitCode::kUsage, "--publish-token", fmt::format("'{}' is not a name", name),
+                    "use letters, digits, '-' and '_'");
     edit_fleet_file(path, [&](FleetFile& file) {
-        if (std::erase_if(file.clients, [&](const StandardClient& one) { return one.name == name; }) == 0)
-            throw Error(ExitCode::kUsage, "--revoke", fmt::format("no client is named '{}'", name),
-                        fmt::format("the clients are the [client.NAME] tables in {}", path.string()));
+        require_operator_files(OperatorFiles(path));
+        file.publishers[name] = create_token(publisher_token_file(path, name));
+    });
+    return publisher_token_file(path, name);
+}
+
+void revoke(const fs::path& path, const std::string& name) {
+    edit_fleet_file(path, [&](FleetFile& file) {
+        const auto is_named = [&](const StandardClient& one) { return one.name == name; };
+        if (std::erase_if(file.clients, is_named) + file.publishers.erase(name) == 0)
+            throw Error(ExitCode::kUsage, "--revoke", fmt::format("no client or token is named '{}'", name),
+                        fmt::format("the names are in the tables at the end of {}", path.string()));
     });
     delete_recursively(client_url_file(path, name));
+    delete_recursively(publisher_token_file(path, name));
 }
 
 }  // namespace shoal::client

@@ -25,6 +25,9 @@ void replace_tokens(const std::filesystem::path& path);
 /// Returns the file that holds the client's announce URLs, one per line.
 /// @param client  NAME=ADDRESS
 std::filesystem::path admit_client(const std::filesystem::path& path, const std::string& client);
-void revoke_client(const std::filesystem::path& path, const std::string& name);
+/// Makes a token that may only publish, or replaces that of this name. Returns its file.
+std::filesystem::path add_publisher(const std::filesystem::path& path, const std::string& name);
+/// Removes the client and the publisher of this name.
+void revoke(const std::filesystem::path& path, const std::string& name);
 
 }  // namespace shoal::client

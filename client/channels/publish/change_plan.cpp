@@ -56,7 +56,7 @@ std::optional<ReleaseName> kept_with(const ChannelState& state,
     return found == state.history.releases.end() ? std::nullopt : std::optional(*found);
 }
 
-/// An older publisher or tracker records no change, and followers restore only the head.
+/// A stored head may have no change beside it, and followers restore only the head.
 Change change_implied_by_head(const ChannelState& state) {
     const channel::Head& head = current_head(state);
     const std::vector<ReleaseName>& kept = state.history.releases;
@@ -163,7 +163,7 @@ bool has_returned(const ChannelState& state) {
     const bool has_advanced = has_ended(last) && last.replaces != 0 && last.replaces < head.release;
     if (last.state == Change::State::kUndone || (last.action == Change::Action::kRollback && !has_advanced))
         return true;
-    if (is_recorded(state) || head.staged() || !state.history.records_changes) return false;
+    if (is_recorded(state) || head.staged()) return false;
     throw Error(ExitCode::kUsage, fmt::format("release {}", head.release),
                 "the trackers do not know how it became the current one, so a rollback may have led to it",
                 "name the target with --release; 'shoal channel status' lists the releases");

@@ -9,7 +9,7 @@ namespace shoal::client {
 namespace {
 
 /// Reports are not signed, so they can only make a publisher skip numbers, and at most this many. They matter
-/// if the follower or the tracker is too old to recover a signed head.
+/// until the tracker has recovered a signed head.
 constexpr std::int64_t kMaxReportedLead = 1000;
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <thread>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "client/channels/tracker_api/newest_root.hpp"
 #include "client/fleet/operator_files.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/list_directory.hpp"
 #include "common/posix/secret_file.hpp"
 #include "common/text/base64.hpp"
 
@@ -40,6 +42,18 @@ bool names_fleet_channel(const std::string& name, const FleetAccess& fleet) {
 
 fs::path operator_channel_path(const std::string& name, const FleetAccess& fleet) {
     return OperatorFiles(fleet.path()).directory / channel::channel_file_name(name);
+}
+
+/// A daemon that restarts has no socket for a moment.
+bool has_daemon_process() {
+    return std::ranges::any_of(names_in("/proc"), [](const std::string& process) {
+        std::string name;
+        if (!(std::ifstream("/proc/" + process + "/comm") >> name) || name != "shoal") return false;
+        std::ifstream words("/proc/" + process + "/cmdline");
+        for (std::string word; std::getline(words, word, '\0');)
+            if (word == "daemon") return true;
+        return false;
+    });
 }
 
 /// Returns nothing if the tracker does not have the channel.
@@ -211,7 +225,8 @@ void wait_for_daemon_restart(const remote::RpcTargets& rpc) {
                      .value("dht-enabled", false))
                 return;
         } catch (const Error& failure) {
-            if (failure.code() == ExitCode::kUsage) return;  // It runs, and wants credentials.
+            // With kUsage, it runs and wants credentials.
+            if (failure.code() == ExitCode::kUsage || !has_daemon_process()) return;
         }
     }
 }

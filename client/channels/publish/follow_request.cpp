@@ -148,9 +148,6 @@ remote::Replies<json> follow_channel(const FollowOptions& options) {
         else
             client.call("channel-follow", own.arguments);
         json after = followed_view(client, request.name);
-        if (options.health && !after.contains("health"))
-            throw Error(ExitCode::kFailed, "--health", "the daemon's version does not run a health program",
-                        "restart the daemon with this version");
         if (!before.is_null() && before.at("folder") != after.at("folder"))
             after["previousFolder"] = before["folder"];
         return after;

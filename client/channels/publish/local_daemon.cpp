@@ -25,10 +25,7 @@ constexpr int kLocalError = 3;
 
 /// Returns why a daemon with this session must not get the command's content, or null.
 const char* fleet_mismatch(const json& session, const std::vector<std::string>& ours) {
-    if (!session.contains("shoal-fleet"))
-        return ours.empty() ? nullptr
-                            : "it is too old to show that it belongs to this fleet: upgrade and restart it";
-    const auto theirs = session.at("shoal-fleet").get<std::vector<std::string>>();
+    const auto theirs = session.value("shoal-fleet", std::vector<std::string>());
     if (ours.empty())
         return theirs.empty() ? nullptr : "it belongs to a fleet, and this command has no fleet file";
     return std::ranges::find_first_of(ours, theirs) != ours.end() ? nullptr
@@ -117,11 +114,6 @@ std::filesystem::path LocalDaemon::serve(const std::string& manifest, const std:
     const remote::Added added = remote::added_of(answer);
     torrent_ = added.id;
     was_there_ = added.duplicate;
-    if (was_there_ && !answer.contains("source")) {
-        // An older daemon keeps the torrent in its old directory, and starting it could overwrite that.
-        remove({torrent_});
-        torrent_ = remote::added_of(client_->call("torrent-add", request)).id;
-    }
     remove(old);
     return before;
 }

@@ -76,7 +76,7 @@ class LocalDaemon {
     [[nodiscard]] bool serves();
     /// A tracker that has just learnt of the torrent is asked again at once.
     void announce();
-    /// What a publisher has signed, for the DHT and for peers. False where it is too old for that.
+    /// What a publisher has signed, for the DHT and for peers. Returns false if that fails.
     bool say(const std::string& channel, const std::vector<std::string>& items);
     /// Takes back what serve() gave, unless it was there before.
     void forget();

@@ -208,7 +208,7 @@ void drop_old_releases(const Publisher& publisher, const std::optional<CurrentHe
                        LocalDaemon& daemon, Job& job) {
     try {
         const ChannelTrackers trackers = publisher.trackers().without_warnings();
-        daemon.keep_only(publisher.root().name, trackers.kept_torrents(trackers.history()),
+        daemon.keep_only(publisher.root().name, trackers.history().torrents,
                          before && before->said.release ? announced_hash(before->said.release->release) : "");
     } catch (const Error& failure) {
         job.warn()(
@@ -275,7 +275,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     };
     SourceMounts mounts(create, {publisher.files().mounts(), false, last_release, job.warn()});
     if (!copy && !listed.single_file) mounts.require_present();
-    choose_layout(publisher, current, {}, listed, record, prepare.create);
+    choose_layout(publisher, current, {}, listed, prepare.create);
     // The hard links of an interrupted run have changed the ctimes of a copy, whose files are never
     // rewritten.
     for (manifest::WalkedFile& file : listed.files)

@@ -49,35 +49,12 @@ std::string manifest_if_same(const channel::Release& release, const std::string&
     const bool known = !manifest.empty() && channel::manifest_problem(release, manifest).empty();
     // The chunk index may differ, because its sizes depend on earlier releases.
     if (release.info_hash_v1 == from_hex<20>(seed.facts.info_hash)) return known ? manifest : std::string();
-    const ReleaseLayout ours = layout_of_release(prepared.manifest);
-    if (known) {
-        const manifest::Manifest last = manifest::parse_manifest(manifest, "the release");
-        const ReleaseLayout theirs = layout_of_release(last);
-        if (theirs == ours || file_sizes(last) != file_sizes(prepared.manifest)) return {};
-        return create_in_layout(theirs, options, seed).info_hash_v1 == last.info_hash_v1 ? manifest : "";
-    }
-    // These are the layouts of earlier versions.
-    for (const bool padded : {false, true}) {
-        const ReleaseLayout earlier{manifest::kDefaultPieceSize, padded};
-        if (earlier == ours || (padded && !ours.padded)) continue;
-        std::string created = create_in_layout(earlier, options, seed).bytes;
-        if (channel::manifest_problem(release, created).empty()) return created;
-    }
-    return {};
-}
-
-/// Version 0.4.0 gave all content pieces of the default size. If the record has all hashes for that size,
-/// this restores it, so that unchanged content is not read again.
-void keep_recorded_piece_size(manifest::CreateOptions& create, const manifest::Walk& content,
-                              SourceRecord& record) {
-    if (create.piece_size == manifest::kDefaultPieceSize || record.hashes().groups.empty()) return;
-    manifest::CreateOptions earlier = create;
-    earlier.piece_size = manifest::kDefaultPieceSize;
-    manifest::Walk walk = content;
-    record.validate_versions(walk);
-    manifest::mark_cached(earlier, walk, record.hashes());
-    if (std::ranges::all_of(walk.files, [](const auto& file) { return file.cached || file.size == 0; }))
-        create = std::move(earlier);
+    if (!known) return {};
+    const manifest::Manifest last = manifest::parse_manifest(manifest, "the release");
+    const ReleaseLayout theirs = layout_of_release(last);
+    if (theirs == layout_of_release(prepared.manifest) || file_sizes(last) != file_sizes(prepared.manifest))
+        return {};
+    return create_in_layout(theirs, options, seed).info_hash_v1 == last.info_hash_v1 ? manifest : "";
 }
 
 void require_size_accepted(const Publisher& publisher, const manifest::CreateOptions& create,
@@ -108,13 +85,11 @@ std::uint32_t release_piece_size(const manifest::Walk& content, const std::strin
 }
 
 void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>& current,
-                   const std::string& last_manifest, const manifest::Walk& content, SourceRecord& record,
+                   const std::string& last_manifest, const manifest::Walk& content,
                    manifest::CreateOptions& create) {
     const bool at_trackers = current && !current->manifest.empty();
     create.piece_size = release_piece_size(content, at_trackers ? current->manifest : last_manifest);
-    if (!last_manifest.empty()) return;  // the check uploads about as much as the manifest
-    keep_recorded_piece_size(create, content, record);
-    require_size_accepted(publisher, create, content);
+    if (last_manifest.empty()) require_size_accepted(publisher, create, content);
 }
 
 Seed seed_to_publish(const Publisher& publisher, const std::optional<CurrentHead>& current,

@@ -17,11 +17,11 @@ std::uint32_t release_piece_size(const manifest::Walk& content, const std::strin
 /// if a tracker would refuse its manifest, so that the content is not hashed in vain.
 /// @param last_manifest  of the release that this process published last; empty before its first
 void choose_layout(const Publisher& publisher, const std::optional<CurrentHead>& current,
-                   const std::string& last_manifest, const manifest::Walk& content, SourceRecord& record,
+                   const std::string& last_manifest, const manifest::Walk& content,
                    manifest::CreateOptions& create);
 
 /// Returns the prepared content. It has the manifest of the channel's last release if that has the same
-/// content in another layout, as earlier versions created it. Throws Error.
+/// content in another layout. Throws Error.
 /// @param offline_too  also compare, by hashing everything, if no tracker can supply that release's manifest
 Seed seed_to_publish(const Publisher& publisher, const std::optional<CurrentHead>& current,
                      const PrepareOptions& options, Prepared prepared, bool offline_too);

@@ -49,7 +49,7 @@ void SelectionPublisher::publish_selection(const SettledSelection& selection) {
     PrepareOptions prepare{scanner_.create_options(), std::ref(warnings_), job_.on_hashed()};
     prepare.create.trackers = {signer.trackers().announce_urls()};  // a new root may name others
     const auto current = signer.current_without_warnings();
-    choose_layout(signer, current, upkeep_.last_manifest(), selection.walk, record_, prepare.create);
+    choose_layout(signer, current, upkeep_.last_manifest(), selection.walk, prepare.create);
     const auto take_snapshot = [&](const manifest::Walk&) {
         auto snapshot = snapshot_selection(directory, selection, record_, copied, copied_);
         require_unwritten(selection, *snapshot);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "channel/publication.hpp"
 #include "client/fleet/fleet_access.hpp"
@@ -21,6 +22,12 @@ std::string channels_url(std::string_view announce_url);
 /// Adds the header with the access keys of channels, unless there are none.
 /// @param keys  separated by commas
 void add_access_keys(fetch::HttpRequest& request, std::string_view keys);
+
+/// Returns why the tracker that has accepted a request cannot be used, or nothing.
+std::string version_problem(const fetch::HttpHead& answer);
+
+/// Makes a tracker of the fleet forget a host, until that reports again. Throws Error.
+void forget_host(const std::string& tracker, const fleet::Fleet& fleet, const std::string& id);
 
 /// The tracker has answered, and does not have what was asked for (kFailed).
 struct NotAtTracker : Error {
@@ -69,12 +76,12 @@ class ChannelTracker {
     [[nodiscard]] std::string list() const;
     /// Returns false if the tracker does not have the channel.
     [[nodiscard]] bool remove(const std::string& name) const;
-    /// Waits for two seconds at most. A tracker that is too old for heartbeats is not an error.
+    /// Waits for two seconds at most.
     void send_heartbeat(const std::string& name, std::string_view json) const;
     /// Throws Error (kUsage) if the tracker refuses a manifest of this size from this caller.
     void require_size_accepted(const std::string& name, std::uint64_t bytes) const;
     void send_root(std::string_view file) const { send("POST", "", file); }
-    /// @param change  a signed channel::Change, which older trackers ignore; may be empty
+    /// @param change  a signed channel::Change; may be empty
     void send_publication(const std::string& name, std::string_view bytes, std::string_view change) const {
         send("PUT", "/" + name, bytes, change);
     }
@@ -86,13 +93,14 @@ class ChannelTracker {
     void send_head(const std::string& name, std::string_view bytes, std::string_view change) const {
         send("PUT", "/" + name + "?head", bytes, change);
     }
-    /// A later state of the current head's change. A tracker that is too old for it is not an error.
+    /// A later state of the current head's change.
     void send_change(const std::string& name, std::string_view change) const;
 
   private:
     using Answer = fetch::HttpAnswer;
     [[nodiscard]] Answer call(const std::string& method, const std::string& path, std::string_view body,
-                              std::chrono::milliseconds timeout = {}, std::string_view change = {}) const;
+                              std::chrono::milliseconds timeout = {},
+                              const std::vector<std::string>& headers = {}) const;
     void send(const std::string& method, const std::string& path, std::string_view body,
               std::string_view change = {}) const;
     [[noreturn]] void refuse(const Answer& answer) const;

@@ -39,7 +39,6 @@ std::optional<channel::ExpiryNotice> expiry_of(const nlohmann::json& status, std
         const auto seconds = [](const nlohmann::json& from, const char* name) {
             return from.is_object() ? std::max<std::int64_t>(0, from.value(name, std::int64_t{0})) : 0;
         };
-        if (!status.contains("root_expires")) return std::optional<channel::ExpiryNotice>();
         return channel::expiry_notice(seconds(status, "root_expires"),
                                       seconds(status.value("release", nlohmann::json()), "expires"),
                                       seconds(status, "head_lifetime"), now);
@@ -117,7 +116,6 @@ ChannelTrackers::History ChannelTrackers::history() const {
         history.used.add(status.value("highest_release", std::int64_t{0}),
                          status.value("highest_sequence", sequence));
         history.awaits_reports |= status.value("awaits_reports", false);
-        history.records_changes |= status.contains("change");
         const auto change = change_in(status, root_);
         if (change && (!history.change || change->is_later_than(*history.change))) history.change = change;
         std::optional<channel::ReleaseName> last;
@@ -125,7 +123,7 @@ ChannelTrackers::History ChannelTrackers::history() const {
             channel::ReleaseName name{one.value("number", std::int64_t{0})};
             if (!read_hex(one.value("digest", std::string()), name.digest)) continue;
             all.emplace(name.number, name.digest);
-            if (one.contains("info_hash")) history.info_hashes[name.digest] = one.at("info_hash");
+            history.torrents.insert(one.at("info_hash").get<std::string>());
             if (one.value("published_at", std::int64_t{0}) != 0) last = name;  // 0: it waits for a rollout
         }
         if (last && sequence > last_sequence) {
@@ -139,16 +137,6 @@ ChannelTrackers::History ChannelTrackers::history() const {
     });
     for (const auto& [number, digest] : all) history.releases.push_back({number, digest});
     return history;
-}
-
-std::set<std::string> ChannelTrackers::kept_torrents(const History& history) const {
-    std::set<std::string> hashes;
-    for (const channel::ReleaseName& name : history.releases) {
-        const auto listed = history.info_hashes.find(name.digest);
-        hashes.insert(listed != history.info_hashes.end() ? listed->second
-                                                          : announced_hash(package(name).release.release));
-    }
-    return hashes;
 }
 
 bool ChannelTrackers::has_no_seed(const channel::Release& release) const {

@@ -40,10 +40,9 @@ class ChannelTrackers {
         std::optional<channel::ReleaseName> last;    ///< the one that was named last
         std::vector<channel::ReleaseName> releases;  ///< that they keep, by number
         channel::UsedNumbers used{};
-        bool awaits_reports = false;   ///< a tracker has just started, and followers may know later heads
-        bool records_changes = false;  ///< false: all are too old for that
-        std::optional<channel::Change> change{};               ///< the latest one whose signature is valid
-        std::map<channel::Sha256, std::string> info_hashes{};  ///< of `releases`; older trackers send none
+        bool awaits_reports = false;  ///< a tracker has just started, and followers may know later heads
+        std::optional<channel::Change> change{};  ///< the latest one whose signature is valid
+        std::set<std::string> torrents{};         ///< the announced hashes of `releases`
     };
 
     /// @param warn  gets a line for people
@@ -73,8 +72,6 @@ class ChannelTrackers {
     /// (kRefused).
     [[nodiscard]] channel::Package package(const channel::ReleaseName& name) const;
 
-    /// The info-hashes of the releases that they keep, in hex.
-    [[nodiscard]] std::set<std::string> kept_torrents(const History& history) const;
     /// Whether every tracker says that no host has all of the release. False where one cannot tell.
     [[nodiscard]] bool has_no_seed(const channel::Release& release) const;
 

@@ -16,7 +16,7 @@ namespace shoal::client {
 struct HeadNews {
     std::string head;               ///< channel::write_head(); empty: nothing was published
     std::int64_t root_version = 0;  ///< of the tracker's `.channel` file
-    std::int64_t now = 0;           ///< the tracker's clock, in Unix seconds; 0: an older tracker
+    std::int64_t now = 0;           ///< the tracker's clock, in Unix seconds
     bool first = false;             ///< of a connection, so the tracker may have been restarted
 };
 

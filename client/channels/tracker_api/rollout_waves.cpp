@@ -62,9 +62,8 @@ std::int64_t seconds_of(const nlohmann::json& from, const char* name, std::int64
 
 /// The release that its state is about, whether it uses that or not.
 bool has_fetched(const HostStatus& host) {
-    // Followers without a digest fail only if they reject a release, which is not the staged one.
-    if (host.state == "failed") return !host.digest;
-    return host.state != "waiting" && host.state != "fetching" && host.state != "silent";
+    return host.state == "fetched" || host.state == "switched" || host.state == "healthy" ||
+           host.state == "behind";
 }
 
 }  // namespace
@@ -85,7 +84,6 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) 
             host.sequence = one.value("sequence", std::int64_t{0});
             host.seen_at = seconds_of(one, "seen_at", 0) + behind;
             host.current = one.value("current", std::int64_t{0});
-            host.interval = one.value("interval", std::int64_t{0});
             host.digest = from_hex<std::tuple_size_v<channel::Sha256>>(one.value("digest", ""));
             if (one.contains("checked_at")) host.checked_at = seconds_of(one, "checked_at", 0) + behind;
             hosts.push_back(std::move(host));
@@ -188,8 +186,7 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
 void require_reports_since(WaveProgress& progress, std::int64_t at) {
     const auto unconfirmed =
         std::stable_partition(progress.healthy.begin(), progress.healthy.end(), [&](const HostStatus& host) {
-            return host.interval == 0 ||
-                   (host.seen_at >= at && (host.checked_at == 0 || host.checked_at >= at));
+            return host.seen_at >= at && (host.checked_at == 0 || host.checked_at >= at);
         });
     for (auto host = unconfirmed; host != progress.healthy.end(); ++host) {
         host->why = host->seen_at < at ? "no report since the end of the soak"

@@ -16,12 +16,11 @@ struct HostStatus {
     std::vector<std::string> labels;
     std::string state;
     std::string why;
-    std::int64_t newest = 0;    ///< the release that its state is about
-    std::int64_t sequence = 0;  ///< of the head that it knows
-    std::int64_t seen_at = 0;   ///< seconds since 1970, by the clock of who reads it
-    std::int64_t current = 0;   ///< the release that it uses
-    std::int64_t interval = 0;  ///< between its reports, in seconds; 0: an older follower or tracker
-    std::optional<channel::Sha256> digest{};  ///< of `newest`; none: an older follower or tracker
+    std::int64_t newest = 0;                  ///< the release that its state is about
+    std::int64_t sequence = 0;                ///< of the head that it knows
+    std::int64_t seen_at = 0;                 ///< seconds since 1970, by the clock of who reads it
+    std::int64_t current = 0;                 ///< the release that it uses
+    std::optional<channel::Sha256> digest{};  ///< of `newest`; none: not reported
     std::int64_t checked_at = 0;  ///< when its health program last passed, as `seen_at`; 0: it has none
 
     [[nodiscard]] bool is_silent() const { return state == "silent"; }
@@ -69,7 +68,7 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
                          std::int64_t since);
 
 /// Moves healthy hosts that have not reported, or not passed their health program, since `at` to the missing
-/// ones: they may have died too recently to be silent. Older followers report too rarely for this.
+/// ones: they may have died too recently to be silent.
 void require_reports_since(WaveProgress& progress, std::int64_t at);
 
 /// "1%" of the hosts of a wave, or "3" of them: the most that may fail, or be unavailable.

@@ -15,13 +15,6 @@ namespace shoal::client {
 namespace {
 
 constexpr std::size_t kMaxMergedBytes = 4 << 20;
-constexpr std::chrono::minutes kUnmergedFor{1};
-
-/// An older tracker, or a proxy in front of one, refuses the route itself.
-bool refuses_route(const TrackerLinks::News& news) {
-    return news.over && !news.error && news.head.status >= 400 && news.head.status != 401 &&
-           news.head.status <= 501;
-}
 
 fetch::HttpRequest hosts_request(const std::string& server, const std::string& query,
                                  const nlohmann::json& body, std::set<std::string> access_keys) {
@@ -98,21 +91,22 @@ void TrackerLinks::report_host(const std::string& announce_url) {
     links_[fetch::TrackerApi{announce_url}.server()].report_is_due = true;
 }
 
-std::string TrackerLinks::report_failure() const {
-    for (const auto& [server, link] : links_)
-        if (link.failure.empty()) return {};
-    return links_.empty() ? "it knows no tracker" : links_.begin()->second.failure;
+std::string TrackerLinks::report_failure(const std::vector<std::string>& announce_urls) const {
+    std::string failure = announce_urls.empty() ? "it knows no tracker" : "no tracker has answered yet";
+    for (const std::string& url : announce_urls) {
+        const auto link = links_.find(fetch::TrackerApi{url}.server());
+        if (link != links_.end()) failure = link->second.failure.value_or(failure);
+        if (failure.empty()) break;
+    }
+    return failure;
 }
 
-void TrackerLinks::flush(Time now) {
+void TrackerLinks::forget_answers() {
+    for (auto& [server, link] : links_) link.failure.reset();
+}
+
+void TrackerLinks::flush() {
     for (auto& [server, link] : links_) {
-        if (now < link.unmerged_until) {
-            for (auto& [id, one] : std::exchange(link.listeners, {}))
-                direct_.callers[direct_.http.listen(std::move(one.request))] = id;
-            for (auto& [id, one] : std::exchange(link.reports, {}))
-                direct_.callers[direct_.http.ask(std::move(one.request), kMaxMergedBytes)] = id;
-            link.report_is_due = false;
-        }
         if (std::exchange(link.has_new_listener, false) || link.listeners.empty()) open_stream(server, link);
         if (link.request == 0 && (link.report_is_due || !link.reports.empty())) send_reports(server, link);
     }
@@ -146,7 +140,7 @@ void TrackerLinks::send_reports(const std::string& server, Link& link) {
     link.report_is_due = false;
 }
 
-std::vector<TrackerLinks::News> TrackerLinks::take(Time now) {
+std::vector<TrackerLinks::News> TrackerLinks::take() {
     std::vector<News> all;
     for (Loop* const loop : {&direct_, &limited_}) {
         for (News& news : loop->http.take()) {
@@ -157,15 +151,15 @@ std::vector<TrackerLinks::News> TrackerLinks::take(Time now) {
                 continue;
             }
             for (auto& [server, link] : links_) {
-                if (loop == &direct_ && news.id == link.stream) take_events(link, news, now, all);
-                if (loop == &direct_ && news.id == link.request) take_answers(link, news, now, all);
+                if (loop == &direct_ && news.id == link.stream) take_events(link, news, all);
+                if (loop == &direct_ && news.id == link.request) take_answers(link, news, all);
             }
         }
     }
     return all;
 }
 
-void TrackerLinks::take_events(Link& link, const News& news, Time now, std::vector<News>& all) {
+void TrackerLinks::take_events(Link& link, const News& news, std::vector<News>& all) {
     constexpr std::string_view kBegin = "event: heads\ndata: ";
     link.events += news.body;
     for (std::size_t end = 0; (end = link.events.find("\n\n")) != std::string::npos;
@@ -187,28 +181,23 @@ void TrackerLinks::take_events(Link& link, const News& news, Time now, std::vect
     if (link.events.size() > kMaxMergedBytes) link.events.clear();
     if (!news.over) return;
     link.stream = 0;
-    if (refuses_route(news))
-        link.unmerged_until = now + kUnmergedFor;
-    else
-        for (const auto& [id, one] : std::exchange(link.listeners, {})) all.push_back(news_for(id, news, {}));
+    for (const auto& [id, one] : std::exchange(link.listeners, {})) all.push_back(news_for(id, news, {}));
 }
 
-void TrackerLinks::take_answers(Link& link, const News& news, Time now, std::vector<News>& all) {
+void TrackerLinks::take_answers(Link& link, const News& news, std::vector<News>& all) {
     link.request = 0;
-    link.failure = news.error                ? news.error->what()
-                   : news.head.status == 200 ? ""
-                                             : "the tracker answers " + news.head.reason;
+    const bool is_accepted = !news.error && news.head.status == 200;
+    // A report that is due may have been asked for after this one was sent.
+    if (!is_accepted || !link.report_is_due)
+        link.failure = is_accepted  ? version_problem(news.head)
+                       : news.error ? news.error->what()
+                                    : "the tracker answers " + news.head.reason;
     const std::vector<Id> batch = std::exchange(link.batch, {});
-    if (refuses_route(news)) {
-        link.failure += ": upgrade shoal-tracker";
-        link.unmerged_until = now + kUnmergedFor;
-        return;
-    }
     const nlohmann::json body = try_parse_json(news.body);
     for (std::size_t at = 0; at < batch.size(); ++at) {
         if (link.reports.erase(batch[at]) == 0) continue;
         News& own = all.emplace_back(news_for(batch[at], news, {}));
-        if (!link.failure.empty()) continue;
+        if (!is_accepted) continue;
         try {
             body.at("answers").at(at).at("body").get_to(own.body);
             body.at("answers").at(at).at("status").get_to(own.head.status);

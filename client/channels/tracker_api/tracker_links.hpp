@@ -1,8 +1,8 @@
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,12 +14,10 @@ namespace shoal::client {
 
 /// Carries the requests of all followed channels over few connections. For each tracker, it merges the
 /// HeadFeeds' streams into one, and sends the HostReports together with the host's own report. Each caller
-/// still gets the answers that its own request would have got. A tracker without /api/v1/hosts gets the
-/// requests as they are.
+/// still gets the answers that its own request would have got.
 class TrackerLinks final : public fetch::HttpRequests {
   public:
     using News = fetch::HttpLoop::News;
-    using Time = std::chrono::steady_clock::time_point;
 
     /// @param describe_host  returns the host's own report
     TrackerLinks(const fetch::Authorize& authorize, std::function<nlohmann::json()> describe_host);
@@ -33,14 +31,16 @@ class TrackerLinks final : public fetch::HttpRequests {
     /// Makes flush() send the host's own report to this tracker, even if no channel has one.
     void report_host(const std::string& announce_url);
     /// Sends what has been asked for since the last call.
-    void flush(Time now);
-    std::vector<News> take(Time now);
+    void flush();
+    std::vector<News> take();
 
     [[nodiscard]] std::vector<int> file_descriptors() const {
         return {direct_.http.file_descriptor(), limited_.http.file_descriptor()};
     }
-    /// Returns why no tracker has accepted the host's last report, or nothing if one has.
-    [[nodiscard]] std::string report_failure() const;
+    /// Returns why none of these trackers has accepted the host's last report, or nothing if one has.
+    [[nodiscard]] std::string report_failure(const std::vector<std::string>& announce_urls) const;
+    /// Makes report_failure() depend only on later reports.
+    void forget_answers();
 
   private:
     struct Loop {
@@ -60,8 +60,7 @@ class TrackerLinks final : public fetch::HttpRequests {
         std::string events;  ///< what has arrived of the next one
         bool has_new_listener = false;
         bool report_is_due = false;
-        Time unmerged_until{};
-        std::string failure = "no tracker has answered yet";
+        std::optional<std::string> failure;  ///< none: it has not answered yet
     };
 
     [[nodiscard]] std::string access_key(const std::string& channel) const;
@@ -69,8 +68,8 @@ class TrackerLinks final : public fetch::HttpRequests {
     bool merge(fetch::HttpRequest& request, std::string_view query, std::map<Id, Merged> Link::*into);
     void open_stream(const std::string& server, Link& link);
     void send_reports(const std::string& server, Link& link);
-    static void take_events(Link& link, const News& news, Time now, std::vector<News>& all);
-    static void take_answers(Link& link, const News& news, Time now, std::vector<News>& all);
+    static void take_events(Link& link, const News& news, std::vector<News>& all);
+    static void take_answers(Link& link, const News& news, std::vector<News>& all);
 
     std::function<nlohmann::json()> describe_host_;
     Loop direct_;                                     ///< for streams and reports, which must not wait

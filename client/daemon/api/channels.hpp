@@ -74,6 +74,7 @@ struct FollowView {
     std::int64_t head_expires = 0;   ///< Unix seconds; 0: there is no head
     std::int64_t head_lifetime = 0;  ///< seconds
     std::int64_t root_expires = 0;   ///< Unix seconds
+    std::string root_digest{};       ///< in hex, without the signatures
 };
 
 enum class ReleaseDeletion { kNone, kOld, kAll };
@@ -102,6 +103,8 @@ class Channels {
     virtual void unfollow(std::string_view channel) = 0;
     [[nodiscard]] virtual std::vector<FollowView> followed() const = 0;  ///< by name
     [[nodiscard]] virtual HostView host() const = 0;
+    /// Reads the fleet file again, and sends a report on which the next result of host() depends.
+    virtual void report_now() = 0;
     /// Returns the releases that unfollowed channels have left, including those that it deletes.
     /// @param channel  empty: all of them
     virtual std::vector<UnfollowedRelease> clean(std::string_view channel, ReleaseDeletion deletion) = 0;

@@ -43,6 +43,7 @@ json followed_json(const FollowView& view) {
             {"headExpires", view.head_expires},
             {"headLifetime", view.head_lifetime},
             {"rootExpires", view.root_expires},
+            {"rootDigest", view.root_digest},
             {"progress", view.progress},
             {"rateDownload", view.rate},
             {"kept", view.kept},
@@ -90,7 +91,8 @@ json channel_clean(Channels& channels, const json& arguments) {
     return {{"releases", std::move(list)}};
 }
 
-json host_get(Channels& channels, const json&) {
+json host_get(Channels& channels, const json& arguments) {
+    if (flag_argument(arguments, "report").value_or(false)) channels.report_now();
     const HostView host = channels.host();
     return {{"id", host.id}, {"reportFailure", host.report_failure}};
 }

@@ -3,11 +3,12 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "client/daemon/api/bit_field.hpp"
 #include "client/daemon/rpc/arguments.hpp"
 #include "client/daemon/rpc/methods.hpp"
 #include "client/daemon/rpc/torrent_lists.hpp"
 #include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/bit_field.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -187,7 +188,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
          }},
         {"pieceCount", [](FieldSource& s) -> json { return s.view().pieces; }},
         {"pieces",
-         [](FieldSource& s) -> json { return encode_bit_field(s.engine().pieces(s.view().number)); }},
+         [](FieldSource& s) -> json { return encode_base64(pack_bits(s.engine().pieces(s.view().number))); }},
         {"pieceSize", [](FieldSource& s) -> json { return s.view().piece_size; }},
         {"primary-mime-type", [](FieldSource&) -> json { return "application/octet-stream"; }},
         {"priorities", file_list<file_priority>},

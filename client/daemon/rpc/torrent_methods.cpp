@@ -219,7 +219,6 @@ json torrent_add(Engine& engine, const json& arguments) {
     json answer{{added.duplicate ? "torrent-duplicate" : "torrent-added", brief(engine, added.number)}};
     if (added.merged.any() || !added.merged.ignored.empty())
         answer["torrent-duplicate"]["shoalMerged"] = merged_json(added.merged);
-    if (source) answer["source"] = true;  // older daemons ignore the argument
     return answer;
 }
 

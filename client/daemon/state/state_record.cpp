@@ -9,10 +9,11 @@
 #include <type_traits>
 #include <utility>
 
-#include "client/daemon/api/bit_field.hpp"
 #include "client/daemon/api/session_change.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "common/base/error.hpp"
+#include "common/text/base64.hpp"
+#include "common/text/bit_field.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/text.hpp"
@@ -174,10 +175,7 @@ std::vector<bool> have_from(const Reader& read) {
     const std::string bits = decoded(read.from.at("have"), "have");
     if (bits.size() != (pieces + 7) / 8)
         throw damaged("have", fmt::format("does not match the torrent's {} pieces", pieces));
-    std::vector<bool> have(pieces);
-    for (std::size_t i = 0; i < have.size(); ++i)
-        have[i] = (static_cast<unsigned char>(bits[i / 8]) & 0x80u >> i % 8) != 0;
-    return have;
+    return unpack_bits(bits, pieces);
 }
 
 /// `read`, with every kind of damage as one error.
@@ -212,7 +210,7 @@ std::string write_record(const TorrentRecord& record) {
     // In hex: JSON's numbers would be rounded by others who write this.
     write("content_mark", fmt::format("{:x}", record.content_mark));
     write("pieces", record.have.size());
-    write("have", encode_bit_field(record.have));
+    write("have", encode_base64(pack_bits(record.have)));
     write("swarm_state", encode_base64(record.swarm_state));
     if (!record.staged_files.empty()) write("staged_files", encode_base64(record.staged_files));
     return record_text(document);

@@ -49,8 +49,7 @@ std::optional<fetch::HttpAnswer> AnswerSharing::ask(TrackerServer& tracker, fetc
         if (!stopping_) tracker.set_down(failure.what());
         return std::nullopt;
     }
-    // A tracker of version 0.3.0 keeps no answers, but grants leases.
-    if (answer.head.status == 200 || answer.head.status == 404)
+    if (answer.head.status == 200)
         tracker.set_up();
     else
         tracker.set_down(answer.head.reason);

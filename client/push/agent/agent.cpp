@@ -89,7 +89,6 @@ class Agent final : public DownloadListener {
         if (!setup_.dry_run) swarm_ = open_swarm(closed_profile(setup_.network, setup_.key));
         std::optional<Content> content = await_content();
         if (!content) return;
-        origin_reports_changes_ = !content->attributes.empty();
         replacement_.emplace(
             place_, manifest::parse_manifest(content->manifest, setup_.name, manifest::EmptyContent::kAccept),
             content->attributes, setup_.rules, setup_.keep_old, replacement_listener());
@@ -155,14 +154,11 @@ class Agent final : public DownloadListener {
         const Outcome outcome = result.already_complete && changes.deleted == 0 ? Outcome::kUnchanged
                                 : replacement_->existed()                       ? Outcome::kReplaced
                                                                                 : Outcome::kCreated;
-        if (changes.moved > 0 && !origin_reports_changes_)
-            on_warning(count_of(changes.moved, "extra path") + " moved to " + changes.moved_to);
         send_done({outcome, {}, result.downloaded, {}, changes});
     }
 
   private:
     std::function<bool(const Probe&)> origin_sees() {
-        if (!setup_.answers_probes) return nullptr;
         return [this](const Probe& probe) {
             link_.send(probe);
             return link_.await<ProbeResult>().value_or(ProbeResult()).found;
@@ -174,8 +170,7 @@ class Agent final : public DownloadListener {
         if (!replacement_->is_up_to_date())
             throw Error(ExitCode::kFileSystem, destination_.string(),
                         "differs from the source, but has its inode number on a network file system",
-                        setup_.answers_probes ? "make it writable, or choose another directory with --to"
-                                              : "upgrade shoal on the origin");
+                        "make it writable, or choose another directory with --to");
         send_done({Outcome::kSource, {}, 0, {}});
     }
 
@@ -206,7 +201,6 @@ class Agent final : public DownloadListener {
     ReuseEstimate estimate() {
         return {*replacement_,
                 [this](const NeedsSample& request) -> std::optional<Sample> {
-                    if (!setup_.answers_samples) return std::nullopt;
                     link_.send(request);
                     return link_.await<Sample>();
                 },
@@ -365,7 +359,6 @@ class Agent final : public DownloadListener {
     std::optional<Replacement> replacement_;
     std::shared_ptr<LateHashes> late_hashes_;  ///< null unless the origin has sent a draft
     PushedContent pushed_;
-    bool origin_reports_changes_ = false;
     bool warned_of_upload_ = false;
     std::atomic<std::uint64_t> steps_ = 0;  ///< other threads report a flush
     std::uint64_t verified_bytes_ = 0;      ///< 0 until the download is complete
@@ -382,10 +375,7 @@ class Agent final : public DownloadListener {
 bool serve_one_push() {
     StopSignal stop;
     AgentLink link(stop);
-    link.send(Hello{.revision = kAgentRevision,
-                    .supports_tls = true,
-                    .is_public = has_public_address(ssh_address(0)),
-                    .zone = find_zone({}).name});
+    link.send(Hello{.zone = find_zone({}).name});
     try {
         std::optional<Setup> setup = link.await<Setup>();
         if (!setup) return link.restarts();

@@ -7,6 +7,7 @@
 
 #include "client/portable/relay_command.hpp"
 #include "client/portable/system_tool.hpp"
+#include "common/base/version.hpp"
 #include "common/net/resolve_name.hpp"
 #include "common/text/text.hpp"
 
@@ -15,23 +16,13 @@ namespace {
 
 constexpr int kSshFailed = 255;
 
-/// One word for sh, csh and fish. Plain words stay as they are, for launchers that use no shell.
-std::string shell_word(std::string_view text) {
-    constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyz0123456789/._-";
-    if (lower_case(text).find_first_not_of(kPlain) == std::string::npos) return std::string(text);
-    std::string word = "'";
-    for (const char c : text)
-        word += c == '\'' || c == '\\' || c == '!' ? fmt::format("'\\{}'", c) : std::string{c};
-    return word + "'";
-}
-
 /// Runs the program "$1" if it is a current agent, and otherwise a cached or newly unpacked copy. The origin
 /// sends nothing after the relay or the archive until the host answers, so `head` cannot read too much. The
 /// script is one line because csh cannot quote a line break.
 std::string install_script(bool joins_fleet) {
     const auto say = [](const Reply& reply) { return "echo " + shell_word(trimmed(encode_reply(reply))); };
     return fmt::format(
-        R"("$1" {probe} </dev/null >/dev/null 2>&1 && exec "$1" {agent}; )"
+        R"("$1" {agent}{probe} </dev/null >/dev/null 2>&1 && exec "$1" {agent}; )"
         R"(fail() {{ echo "$*" >&2; exit 1; }}; )"
         R"sh(printf {needs_program} "$(uname -sm)"; echo; read -r id || exit 1; )sh"
         R"(home="${{{variable}:-${{HOME:-/dev/null}}/{directory}}}/shoal"; name=shoal-cache-$(id -u); )"
@@ -40,10 +31,10 @@ std::string install_script(bool joins_fleet) {
         R"(trusted() {{ [ "$cache" = "$home" ] || {{ [ ! -L "$cache" ] && [ -O "$cache" ]; }}; }}; )"
         R"(works() {{ "$cache/$id/bin/shoal" --version </dev/null >/dev/null 2>&1; }}; )"
         R"(start() {{ exec "$cache/$id/bin/shoal" {agent}; }}; )"
-        R"(for cache; do trusted && works && start; done; )"
+        R"(for cache in "$@"{joined}; do trusted && works && start; done; )"
         R"({needs_archive}; read -r size sum relay_size || exit 1; )"
-        // The directory is tested first. The archive and its content take under five times its size.
-        R"(has_room() {{ set -- $(df -Pk "$new" | tail -n 1); ! [ "$4" -lt $((size / 200)) ]; }}; )"
+        // The directory is tested first. It needs room for the archive and its content.
+        R"(has_room() {{ set -- $(df -Pk "$new" | tail -n 1); ! [ "$4" -lt $((size / {per_kilobyte})) ]; }}; )"
         R"(executes() {{ echo : >"$new/t" && chmod u+x "$new/t" && "$new/t" && rm "$new/t"; }}; )"
         R"(new=; for cache; do (umask 077; mkdir -p "$cache") && trusted && )"
         R"(new=$(mktemp -d "$cache/.new.XXXXXX") || continue; )"
@@ -53,18 +44,22 @@ std::string install_script(bool joins_fleet) {
         // The relay keeps running, so on NFS its file would prevent the removal of the new directory.
         R"(relay="$cache/{relay}.${{new##*.}}"; )"
         R"(fetch() {{ head -c "$relay_size" | gzip -d >"$relay" && chmod u+x "$relay" && )"
-        R"(command -v sha256sum >/dev/null && "$relay" "$new/archive" && )"
-        R"sh([ "$(sha256sum <"$new/archive")" = "$sum  -" ]; }}; )sh"
+        R"(command -v {sum} >/dev/null && "$relay" "$new/archive" && )"
+        R"sh([ "$({sum} <"$new/archive")" = "$sum  -" ]; }}; )sh"
         // Without a reader, these two replies must not end the script before it has cleaned up.
         R"(if fetch; then ({verified}); else ({unverified}); head -c "$size" >"$new/archive"; fi; )"
         R"(rm -f "$relay"; )"
-        R"(tar -xzmf - -C "$new" --no-same-owner <"$new/archive" && "$new/bin/shoal" --version >/dev/null )"
+        R"(tar {unpack} -C "$new" --no-same-owner && "$new/bin/shoal" --version >/dev/null )"
         R"(|| {{ rm -rf "$new"; exit 1; }}; rm -f "$new/archive"; )"
         // An existing copy is from a host with the same home, or has lost files to a cleaner of /tmp.
         R"(mv -T "$new" "$cache/$id" 2>/dev/null || works || )"
         R"({{ mv -T "$cache/$id" "$new.old"; mv -T "$new" "$cache/$id"; }}; rm -rf "$new" "$new.old"; start)",
         fmt::arg("agent", joins_fleet ? "fleet-agent" : fmt::format("push-agent {}", kProtocolVersion)),
-        fmt::arg("probe", joins_fleet ? "fleet-agent --probe" : fmt::format("push-agent {}", kAgentRevision)),
+        fmt::arg("probe", joins_fleet ? fmt::format(" --probe {}", version()) : ""),
+        fmt::arg("joined", joins_fleet ? "" : R"( "${XDG_DATA_HOME:-$HOME/.local/share}/shoal")"),
+        fmt::arg("unpack", joins_fleet ? R"(-xmf "$new/archive")" : R"(-xzmf - <"$new/archive")"),
+        fmt::arg("sum", joins_fleet ? "b2sum" : "sha256sum"),
+        fmt::arg("per_kilobyte", joins_fleet ? 300 : 200),
         fmt::arg("variable", joins_fleet ? "XDG_DATA_HOME" : "XDG_CACHE_HOME"),
         fmt::arg("directory", joins_fleet ? ".local/share" : ".cache"),
         fmt::arg("temporary", joins_fleet ? "" : R"( "${TMPDIR:-/tmp}/$name" "/var/tmp/$name")"),
@@ -98,6 +93,15 @@ bool mentions(std::string_view errors, std::initializer_list<std::string_view> t
 }
 
 }  // namespace
+
+std::string shell_word(std::string_view text) {
+    constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyz0123456789/._-";
+    if (lower_case(text).find_first_not_of(kPlain) == std::string::npos) return std::string(text);
+    std::string word = "'";
+    for (const char c : text)
+        word += c == '\'' || c == '\\' || c == '!' ? fmt::format("'\\{}'", c) : std::string{c};
+    return word + "'";
+}
 
 std::string Launcher::remote_command(bool with_script) const {
     const std::string path = remote_program.starts_with("~/") ? "~/" + shell_word(remote_program.substr(2))
@@ -152,7 +156,8 @@ bool Launcher::lookup_failed_temporarily(int exit_code, const std::string& error
 bool Launcher::lacks_program(int exit_code, const std::string& errors) const {
     constexpr int kNotFound = 127;
     // With sudo, that code means that sudo itself is missing.
-    if (sudo) return !install && exit_code != kNotFound && mentions(errors, {"command not found"});
+    if (sudo)
+        return !install && exit_code != kNotFound && mentions(errors, {"push-agent", "command not found"});
     return !install && (exit_code == kNotFound || mentions(errors, {"push-agent", "Command not found"}));
 }
 

@@ -10,6 +10,9 @@
 
 namespace shoal::client::push {
 
+/// One word for sh, csh and fish. Plain words stay as they are, for launchers that use no shell.
+std::string shell_word(std::string_view text);
+
 /// How the agent is started on a host. The remote command does not depend on the source, the destination or
 /// the host.
 struct Launcher {

@@ -2,19 +2,7 @@
 
 #include <algorithm>
 
-#include "client/push/peers/tunnels.hpp"
-
 namespace shoal::client::push {
-namespace {
-
-Setup without_tunnels(Setup setup) {
-    std::vector<IpNetwork>& networks = setup.network.peers_from;
-    if (const auto added = std::ranges::find(networks, Tunnels::network()); added != networks.end())
-        networks.erase(added);
-    return setup;
-}
-
-}  // namespace
 
 HostAnswers::HostAnswers(const PushOptions& options, const ContentFacts& content, Origin& origin,
                          const HostConnections& connections, Broadcasts& broadcasts, const Launches& launches,
@@ -29,9 +17,6 @@ HostAnswers::HostAnswers(const PushOptions& options, const ContentFacts& content
 
 void HostAnswers::send_setup(std::size_t host, HostStatus& status) {
     status.awaited.push_back(Awaited::kContent);
-    if (status.old_agent)
-        return connections_[host]->send(
-            shared_bytes(encode_request(status.old_agent->start(without_tunnels(origin_.setup())))));
     Setup setup = origin_.setup();
     setup.network.zone = zone_names_.for_host(options_.hosts[host].zone, status.zone);
     connections_[host]->send(setup.network.zone.empty() ? origin_.setup_message()
@@ -54,7 +39,7 @@ std::optional<Failed> HostAnswers::send_awaited(std::size_t host, HostStatus& st
     std::erase_if(status.awaited, [&](Awaited what) {
         if (failure || status.finished()) return true;
         if (what != Awaited::kProgramId && what != Awaited::kArchive)
-            return send_content(host, status, what, now, failure);
+            return send_content(host, status, what, now);
         // The script sends no heartbeats, and the time that the origin takes is not the host's fault.
         status.heard = now;
         return send_program(host, *status.system, what, failure);
@@ -62,22 +47,16 @@ std::optional<Failed> HostAnswers::send_awaited(std::size_t host, HostStatus& st
     return failure;
 }
 
-bool HostAnswers::send_content(std::size_t host, HostStatus& status, Awaited what, Clock::time_point now,
-                               std::optional<Failed>& failure) {
+bool HostAnswers::send_content(std::size_t host, HostStatus& status, Awaited what, Clock::time_point now) {
     SourceContent& source = origin_.content();
     if (!source.message()) return false;
     if (what == Awaited::kHashes && !source.has_draft()) return true;
     const SharedBytes& bytes = what == Awaited::kHashes           ? source.hashes()
                                : what == Awaited::kIndexedContent ? source.indexed_message()
                                : what == Awaited::kSample         ? origin_.samples().message(status.sample)
-                               : status.old_agent                 ? origin_.content_without_draft()
                                                                   : source.message();
     if (!bytes) return false;
-    if (what == Awaited::kContent && status.old_agent)
-        failure = status.old_agent->refusal(options_.extra, source.private_path());
-    if (failure) return true;
-    status.old_agent ? connections_[host]->send(bytes)
-                     : broadcasts_.send_message(host, bytes, content_.bytes);
+    broadcasts_.send_message(host, bytes, content_.bytes);
     if (status.state == HostState::kConnected) status.enter(HostState::kChecking, now);
     return true;
 }

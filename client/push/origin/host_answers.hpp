@@ -28,8 +28,7 @@ class HostAnswers {
 
   private:
     // These return whether the host no longer waits for that, and set `failure` if it cannot be served.
-    bool send_content(std::size_t host, HostStatus& status, Awaited what, Clock::time_point now,
-                      std::optional<Failed>& failure);
+    bool send_content(std::size_t host, HostStatus& status, Awaited what, Clock::time_point now);
     bool send_program(std::size_t host, const std::string& system, Awaited what,
                       std::optional<Failed>& failure);
 

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "client/swarm/slow_reason.hpp"
-#include "common/net/host_list.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal::client::push {
@@ -31,12 +30,6 @@ void HostStatus::note_login_of(const HostStatus& other, Clock::duration connect_
     // much later has overtaken this host, and must not keep it from timing out.
     if (state == HostState::kConnecting && other.progressed < progressed + connect_timeout / 4)
         passed_over = now;
-}
-
-void HostStatus::connected(const Hello& hello, Clock::time_point now) {
-    enter(HostState::kConnected, now);
-    revision = hello.revision;
-    if (revision < kRevisionWithRules && !old_agent) old_agent.emplace();
 }
 
 void HostStatus::accepts_peers(std::uint16_t on_port, Clock::time_point now) {
@@ -63,21 +56,6 @@ void HostStatus::update(Progress next, Clock::time_point now) {
         rate = RateMeter();
     if (next.pause_ms > 0) heard = now + std::chrono::milliseconds(next.pause_ms);
     progress = std::move(next);
-}
-
-bool HostStatus::finish(const Done& result, Clock::time_point now) {
-    const bool only_checked = old_agent && old_agent->finish(result);
-    if (!only_checked) done = result;
-    enter(only_checked ? HostState::kQueued : HostState::kDone, now);
-    return !only_checked;
-}
-
-bool HostStatus::restarts_after_exit(Clock::time_point now) {
-    awaited.clear();
-    if (!old_agent || !old_agent->needs_restart()) return false;
-    old_agent->restarted();
-    enter(HostState::kQueued, now);
-    return true;
 }
 
 bool HostStatus::needs_tunnel(bool others_tunnelled, Clock::time_point now) const {
@@ -129,8 +107,7 @@ std::string HostStatus::activity(Clock::time_point now) const {
         case HostState::kInstalling:
             return "installing shoal";
         case HostState::kConnected:
-            return in_second_round ? "waiting for the other hosts, because only some use TLS"
-                                   : "waiting for the source to be hashed";
+            return "waiting for the source to be hashed";
         case HostState::kChecking:
             return progress.delivering > 0 ? "moving the files into place" : "checking existing files";
         case HostState::kWaiting:
@@ -142,32 +119,6 @@ std::string HostStatus::activity(Clock::time_point now) const {
         default:
             return std::string(name_of(state));
     }
-}
-
-std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts, const std::string& name) {
-    std::vector<std::string> warnings;
-    const auto warn = [&](const std::string& text, const auto& applies) {
-        std::vector<std::string> names;
-        for (const HostStatus& host : hosts)
-            if (host.state == HostState::kDone && applies(host)) names.push_back(host.name);
-        if (!names.empty()) warnings.push_back(compress_hosts(names) + ": " + text);
-    };
-    const auto has_outcome_of_0_3 = [](Outcome outcome) {
-        return [outcome](const HostStatus& host) {
-            return host.revision == kRevisionWithRules && host.done.outcome == outcome;
-        };
-    };
-    warn(
-        "shoal is too old to set permissions and times, or to leave files in place: upgrade it, or add "
-        "--install",
-        [](const HostStatus& host) { return host.old_agent.has_value(); });
-    warn("the old version may hold files of the host, so it was kept as " + name + ".old",
-         [](const HostStatus& host) { return host.old_agent && host.old_agent->keeps_old(); });
-    warn("shoal is too old to keep directories, owners and ACLs in an update: upgrade it, or add --install",
-         has_outcome_of_0_3(Outcome::kReplaced));
-    warn("shoal is too old to prove that the host has the source itself: upgrade it, or add --install",
-         has_outcome_of_0_3(Outcome::kSource));
-    return warnings;
 }
 
 }  // namespace shoal::client::push

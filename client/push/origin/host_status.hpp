@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "client/push/origin/old_agent.hpp"
 #include "client/push/protocol/protocol.hpp"
 #include "common/base/rate_meter.hpp"
 #include "common/net/tcp_health.hpp"
@@ -53,15 +52,12 @@ struct HostStatus {
     std::uint16_t port = kDefaultPort;  ///< on which it accepts peers
     std::string zone{};                 ///< that it has found itself, and then that of its session
     Clock::time_point ready{};          ///< since when it accepts them
-    bool in_second_round = false;       ///< it waits for that round; see TlsChoice
     bool had_time_to_share = false;     ///< it has downloaded for long enough to meet other hosts
     bool waited = false;                ///< for another download, so the others had nothing to share with it
-    int revision = 0;                   ///< of its agent, once that has started
     bool tunnelled = false;             ///< it has answered through a tunnel
     /// When other hosts last made progress while it may have waited for its turn, to log in or for data.
     Clock::time_point passed_over{};
     RateMeter rate = RateMeter();         ///< of its download
-    std::optional<OldAgent> old_agent{};  ///< if its agent is of version 0.2.0
     std::optional<std::string> system{};  ///< see NeedsProgram
     std::vector<Awaited> awaited{};
     NeedsSample sample{};  ///< its last request for one
@@ -80,14 +76,8 @@ struct HostStatus {
     void enter(HostState next, Clock::time_point now);
     /// `other` was connecting until now. This host's timeout starts again if it may have waited behind it.
     void note_login_of(const HostStatus& other, Clock::duration connect_timeout, Clock::time_point now);
-    void connected(const Hello& hello, Clock::time_point now);
     void accepts_peers(std::uint16_t on_port, Clock::time_point now);
     void update(Progress next, Clock::time_point now);
-    /// Returns false if that was only the dry run of an old agent. The host is then queued again.
-    bool finish(const Done& result, Clock::time_point now);
-    /// Its launcher has exited before the result. Returns true if that was planned, and queues the host
-    /// again.
-    bool restarts_after_exit(Clock::time_point now);
     /// Whether it has received nothing for so long that direct connections to the origin must have failed.
     /// @param others_tunnelled  another host has needed a tunnel
     [[nodiscard]] bool needs_tunnel(bool others_tunnelled, Clock::time_point now) const;
@@ -100,9 +90,5 @@ struct HostStatus {
     /// What it is doing, or what limits its rate.
     [[nodiscard]] std::string activity(Clock::time_point now) const;
 };
-
-/// Returns the warnings about the hosts that have finished with an older shoal.
-/// @param name  of the content
-std::vector<std::string> old_agent_warnings(const std::vector<HostStatus>& hosts, const std::string& name);
 
 }  // namespace shoal::client::push

@@ -39,7 +39,6 @@ class Launches {
     void note_login(std::size_t host, Clock::time_point now);
     /// The launcher has exited before the host's result. Fails the host, or queues another launch.
     void handle_exit(std::size_t host, int code, const std::string& errors);
-    void relaunch(std::size_t host, Clock::time_point now);
     /// For a host without shoal in its PATH: its failure, unless an earlier push has installed a copy.
     [[nodiscard]] std::optional<Failed> missing_program(std::size_t host) const;
 
@@ -49,6 +48,7 @@ class Launches {
     [[nodiscard]] bool was_crowded_out(const HostStatus& host, int code, const std::string& errors,
                                        Clock::time_point now) const;
     void launch(const SharedSteps::Nodes& group);
+    void relaunch(std::size_t host, Clock::time_point now);
     void relaunch_alone(std::size_t host, Clock::time_point now);
 
     const PushOptions& options_;

@@ -47,8 +47,7 @@ void Logins::end(const std::vector<HostStatus>& hosts, Clock::duration grace, bo
     for (std::size_t host = 0; host < hosts.size(); ++host) {
         if (!connections_[host] || connections_[host]->exit_code()) continue;
         const HostStatus& status = hosts[host];
-        if (keep && status.revision >= kAgentRevision && status.state != HostState::kFailed &&
-            status.is_responsive(now)) {
+        if (keep && status.state != HostState::kFailed && status.is_responsive(now)) {
             connections_[host]->send(restart);
             restarting.insert(host);
         } else {

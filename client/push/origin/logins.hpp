@@ -39,7 +39,7 @@ class Logins {
     [[nodiscard]] const std::map<std::size_t, Failed>& unreachable() const { return unreachable_; }
 
     /// Ends the work of the agents, and returns when each has exited or is idle.
-    /// @param keep      another source follows, for which healthy agents of the current revision stay
+    /// @param keep      another source follows, for which healthy agents stay
     /// @param on_reply  gets their last messages
     void end(const std::vector<HostStatus>& hosts, Clock::duration grace, bool keep, const OnReply& on_reply);
 

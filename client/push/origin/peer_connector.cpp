@@ -8,7 +8,7 @@ void PeerConnector::join(std::size_t host, const HostStatus& status, const Ready
                          Clock::time_point now) {
     introductions_.left(host);  // in case it has started over
     ssh_addresses_.erase(host);
-    if (!status.old_agent) tunnels_.join(host, status.port);
+    tunnels_.join(host, status.port);
     introduce(host, introductions_.join(host, ready.addresses, origin_.addresses_for(ready),
                                         status.finished(), now, ready.zone));
 }

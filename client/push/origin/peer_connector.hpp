@@ -32,8 +32,6 @@ class PeerConnector {
     bool help(std::size_t host, const HostStatus& status, const Progress& progress, Clock::time_point now);
     void handle(std::size_t host, HostStatus& status, const TunnelData& data);
     void finished(std::size_t host) { introductions_.finished(host); }
-    /// The host is no longer introduced to others, but keeps its tunnel.
-    void withdraw(std::size_t host) { introductions_.left(host); }
     void left(std::size_t host);
     /// @param origin_restarted  it has closed its connections since the last call
     void step(bool origin_restarted);

@@ -13,7 +13,6 @@
 #include "client/push/origin/launches.hpp"
 #include "client/push/origin/packet_loss.hpp"
 #include "client/push/origin/peer_connector.hpp"
-#include "client/push/origin/tls_choice.hpp"
 #include "client/push/relay/broadcasts.hpp"
 #include "client/push/source/origin.hpp"
 #include "client/push/source/stall_guard.hpp"
@@ -77,9 +76,6 @@ class Push {
             throw;
         }
         end_agents(options_.timeout, !is_last);  // they remove their staging directories
-        for (const std::string& warning : old_agent_warnings(hosts_, job_.facts.name))
-            report_.warning(warning);
-        if (const auto warning = tls_.warning(hosts_)) report_.warning(*warning);
         const std::uint64_t uploaded = origin_.server().uploaded();
         report_.summary(hosts_, uploaded, origin_.server().card_use(), origin_.zone(), Clock::now());
         throw_failures(hosts_);
@@ -118,7 +114,6 @@ class Push {
         for (const std::size_t host : poller_.ready())
             if (host != kNoHost) exchange(host);
         launches_.accept_nodes();
-        start_second_round();
         for (std::size_t host = 0; host < hosts_.size(); ++host)
             if (!hosts_[host].awaited.empty())
                 refuse(host, answers_.send_awaited(host, hosts_[host], Clock::now()));
@@ -206,11 +201,11 @@ class Push {
         if (!connection.exit_code()) return;
         forget(host);
         if (status.finished()) return;
-        if (status.restarts_after_exit(Clock::now())) return launches_.relaunch(host, Clock::now());
         launches_.handle_exit(host, *connection.exit_code(), connection.last_errors());
     }
 
     void handle(std::size_t, const Heartbeat&) {}
+    void handle(std::size_t, const FleetResult&) {}
     void handle(std::size_t host, const Rejected& rejected) {
         if (rejected.piece < job_.facts.pieces) rejected_by_[rejected.piece].insert(hosts_[host].name);
         origin_.server().check_piece(rejected.piece);
@@ -239,26 +234,9 @@ class Push {
     void handle(std::size_t host, const TunnelData& data) { peers_.handle(host, hosts_[host], data); }
 
     void handle(std::size_t host, const Hello& hello) {
-        hosts_[host].connected(hello, Clock::now());
+        hosts_[host].enter(HostState::kConnected, Clock::now());
         hosts_[host].zone = hello.zone;
         connections_[host]->forget_errors();  // those of the login do not explain a later failure
-        if (refuse(host, tls_.add(host, hello.supports_tls, hello.is_public))) return;
-        hosts_[host].in_second_round = tls_.waits(host);
-        if (!tls_.waits(host)) send_setup(host);
-    }
-
-    void start_second_round() {
-        if (!tls_.start_second_round(hosts_)) return;
-        for (std::size_t host = 0; host < hosts_.size(); ++host) {
-            peers_.withdraw(host);
-            hosts_[host].in_second_round = false;
-            hosts_[host].had_time_to_share = false;  // no firewall separates the two rounds
-            if (!hosts_[host].finished()) send_setup(host);
-        }
-    }
-
-    void send_setup(std::size_t host) {
-        origin_.use_tls(tls_.uses_tls());
         answers_.send_setup(host, hosts_[host]);
     }
 
@@ -309,7 +287,8 @@ class Push {
     void handle(std::size_t host, const Done& done) {
         HostStatus& status = hosts_[host];
         const auto now = Clock::now();
-        if (!status.finish(done, now)) return connections_[host]->end(now + kStopGrace);
+        status.done = done;
+        status.enter(HostState::kDone, now);
         timers_.note_progress(status);
         peers_.finished(host);
         report_.host_finished(status, now);
@@ -357,7 +336,6 @@ class Push {
         connections_,    poller_,
         logins_.steps(), [this](std::size_t host, Failed failure) { fail(host, std::move(failure), {}); }};
     HostAnswers answers_{options_, job_.facts, origin_, connections_, broadcasts_, launches_, wake_};
-    TlsChoice tls_{options_.network, has_public_address()};
     HostTimers timers_{{options_.launcher.connect_timeout, options_.timeout}};
     PacketLoss packet_loss_{options_, wake_};
     const SharedBytes heartbeat_ = shared_bytes(encode_request(Heartbeat{}));

@@ -54,9 +54,4 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
     return best;
 }
 
-bool has_public_address(std::vector<IpAddress> others) {
-    for (const InterfaceAddress& own : interface_addresses()) others.push_back(own.address);
-    return std::ranges::any_of(others, is_public);
-}
-
 }  // namespace shoal::client::push

@@ -21,7 +21,4 @@ std::vector<Endpoint> rank_addresses(const std::vector<Endpoint>& listening,
                                      const std::vector<InterfaceAddress>& interfaces,
                                      const AddressHints& hints);
 
-/// Whether an interface of this machine, or one of `others`, has a public address.
-bool has_public_address(std::vector<IpAddress> others = {});
-
 }  // namespace shoal::client::push

@@ -20,14 +20,12 @@ struct Setup {
     bool keep_old = false;
     bool sync = false;
     ReplacementRules rules{};
-    std::uint64_t hosts = 0;  ///< in this push; 0: the origin expects a report every second
-    bool answers_probes = false;
-    bool answers_samples = false;  ///< see NeedsSample
+    std::uint64_t hosts = 0;  ///< in this push
 };
 
 struct Content {
     std::string manifest;
-    std::string attributes{};    ///< see encode_attributes(); an origin of version 0.2.0 sends none
+    std::string attributes{};    ///< see encode_attributes()
     bool draft = false;          ///< the manifest is a draft, which names the swarm, and Hashes follows
     std::string known_hashes{};  ///< see Seed
 };
@@ -126,9 +124,9 @@ void for_each_field(ReplacementRules& m, const Field& field) {
     field("whole_tree", m.selection.whole_tree);
     field("extra", m.extra);
     field("chosen_modes", m.chosen_modes);
-    field("fill", m.fill, Presence::kAdded);
-    field("named_files", m.named_files, Presence::kAdded);
-    field("checksum", m.checksum, Presence::kAdded);
+    field("fill", m.fill);
+    field("named_files", m.named_files);
+    field("checksum", m.checksum);
 }
 
 template <typename Field>
@@ -151,18 +149,16 @@ void for_each_field(Setup& m, const Field& field) {
     field("dry_run", m.dry_run);
     field("keep_old", m.keep_old);
     field("sync", m.sync);
-    field("rules", m.rules, Presence::kAdded);
-    field("hosts", m.hosts, Presence::kAdded);
-    field("answers_probes", m.answers_probes, Presence::kAdded);
-    field("answers_samples", m.answers_samples, Presence::kAdded);
+    field("rules", m.rules);
+    field("hosts", m.hosts);
 }
 
 template <typename Field>
 void for_each_field(Content& m, const Field& field) {
     field("manifest", Binary{m.manifest});
-    field("attributes", Binary{m.attributes}, Presence::kAdded);
-    field("draft", m.draft, Presence::kAdded);
-    field("known_hashes", Binary{m.known_hashes}, Presence::kAdded);
+    field("attributes", Binary{m.attributes});
+    field("draft", m.draft);
+    field("known_hashes", Binary{m.known_hashes});
 }
 
 template <typename Field>
@@ -187,10 +183,10 @@ void for_each_field(Done& m, const Field& field) {
     field("path", m.path);
     field("downloaded", m.downloaded);
     field("difference", m.difference);
-    field("changes", m.changes, Presence::kAdded);
-    field("link_target", m.link_target, Presence::kAdded);
-    field("filled", m.filled, Presence::kAdded);
-    field("from_other_zones", m.from_other_zones, Presence::kAdded);
+    field("changes", m.changes);
+    field("link_target", m.link_target);
+    field("filled", m.filled);
+    field("from_other_zones", m.from_other_zones);
 }
 
 }  // namespace shoal::client::push

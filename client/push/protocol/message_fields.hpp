@@ -10,9 +10,6 @@ struct Binary {
     std::string& bytes;
 };
 
-/// Version 0.2.0 does not send an added field. Its member then keeps its default.
-enum class Presence { kRequired, kAdded };
-
 /// Each type in a message has an overload that calls `field(key, member)` for its members. Reading and
 /// writing share that one list.
 template <typename Message, typename Field>

@@ -14,15 +14,6 @@ std::string random_key() {
     return key;
 }
 
-Membership push_membership(const NetworkSettings& settings, const std::string& key) {
-    Membership membership;
-    membership.peer_keys = {key};
-    membership.tls = settings.tls;
-    membership.version = settings.tls ? 1 : 0;
-    membership.max_age = {};
-    return membership;
-}
-
 SessionProfile closed_profile(const NetworkSettings& settings, const std::string& key) {
     SessionProfile profile;
     profile.network = settings.profile;
@@ -37,7 +28,10 @@ SessionProfile closed_profile(const NetworkSettings& settings, const std::string
     if (settings.port != 0)
         profile.listen = {{IpAddress::v4({}), settings.port}, {IpAddress::v6({}), settings.port}};
     profile.dht = profile.lsd = profile.pex = profile.contacts_servers = false;
-    profile.membership = [membership = push_membership(settings, key)] { return membership; };
+    Membership membership;
+    membership.peer_keys = {key};
+    membership.tls = settings.tls;
+    profile.membership = [membership] { return membership; };
     return profile;
 }
 

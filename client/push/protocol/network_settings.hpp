@@ -15,17 +15,13 @@ struct NetworkSettings {
     std::uint16_t port = 0;  ///< of the hosts; 0: kDefaultPort or a free one
     std::uint16_t first_extra_port = 0;
     std::vector<IpNetwork> peers_from;
-    bool tls = false;            ///< in the options: every host must use it; in a Setup: this host uses it
-    bool automatic_tls = false;  ///< for TlsChoice, and not sent
+    bool tls = true;
     std::string zone{};  ///< in the options: the origin's; in a Setup: this host's; empty: see find_zone()
     bool yields = false;
 };
 
 /// 32 random bytes. Throws Error.
 std::string random_key();
-
-/// A session follows a change of `settings.tls` in its next Swarm::wait, if its source calls this.
-Membership push_membership(const NetworkSettings& settings, const std::string& key);
 
 /// A session that finds no peers by itself, and admits only those that have `key`.
 SessionProfile closed_profile(const NetworkSettings& settings, const std::string& key);
@@ -40,9 +36,9 @@ void for_each_field(NetworkSettings& m, const Field& field) {
     field("port", m.port);
     field("first_extra_port", m.first_extra_port);
     field("peers_from", m.peers_from);
-    field("tls", m.tls, Presence::kAdded);
-    field("yields", m.yields, Presence::kAdded);
-    field("zone", Binary{m.zone}, Presence::kAdded);
+    field("tls", m.tls);
+    field("yields", m.yields);
+    field("zone", Binary{m.zone});
 }
 
 }  // namespace shoal::client::push

@@ -20,9 +20,10 @@ constexpr std::array<std::string_view, std::variant_size_v<Request>> kRequestTyp
     "heartbeat",   "setup",  "content",      "hashes",  "peers",
     "open_tunnel", "tunnel", "probe_result", "restart", "sample"};
 constexpr std::array<std::string_view, std::variant_size_v<Reply>> kReplyTypes{
-    "heartbeat",      "needs_program", "needs_archive", "hello", "needs_index", "needs_hashes",
-    "ready",          "progress",      "warning",       "done",  "failed",      "relay_ready",
-    "relay_progress", "relay_result",  "tunnel",        "probe", "rejected",    "needs_sample"};
+    "heartbeat",    "needs_program", "needs_archive",  "hello",        "needs_index",
+    "needs_hashes", "ready",         "progress",       "warning",      "done",
+    "failed",       "relay_ready",   "relay_progress", "relay_result", "tunnel",
+    "probe",        "rejected",      "needs_sample",   "fleet_result"};
 
 Error damaged_message(std::string_view why) {
     return {ExitCode::kFailed, "a message between push and its agent is damaged", why,
@@ -90,8 +91,7 @@ json write_value(Value& value) {
         return list;
     } else {
         json object = json::object();
-        for_each_field(
-            value, [&](const char* key, auto&& member, Presence = {}) { object[key] = write_value(member); });
+        for_each_field(value, [&](const char* key, auto&& member) { object[key] = write_value(member); });
         return object;
     }
 }
@@ -114,9 +114,7 @@ void read_value(const json& from, Value& value) {
             read_value(element, member);
         }
     } else {
-        for_each_field(value, [&](const char* key, auto&& member, Presence presence = {}) {
-            if (presence == Presence::kRequired || from.contains(key)) read_value(from.at(key), member);
-        });
+        for_each_field(value, [&](const char* key, auto&& member) { read_value(from.at(key), member); });
     }
 }
 

@@ -21,12 +21,7 @@ namespace shoal::client::push {
 using Clock = std::chrono::steady_clock;
 
 /// The agent's only argument. It changes when old and new programs would misunderstand each other.
-inline constexpr int kProtocolVersion = 1;
-/// What an agent can do within that version. Revision 2 (0.3.0) has ReplacementRules, attributes, tunnels and
-/// frames. Revision 3 keeps directories in an update, and has Restart, Probe and Rejected. An agent also
-/// accepts its revision as its argument, which is how the installation script asks for one.
-inline constexpr int kAgentRevision = 3;
-inline constexpr int kRevisionWithRules = 2;
+inline constexpr int kProtocolVersion = 4;
 inline constexpr std::string_view kMarker = "@shoal ";
 
 /// Both sides send it regularly.
@@ -67,7 +62,7 @@ struct NeedsProgram {
     std::string system{};  ///< as `uname -sm` prints it
 };
 /// From the same script: that version is not in the cache. It then reads a line with the archive's size and
-/// SHA-256 and the size of the compressed relay program, and then that program; see RelayPayload.
+/// digest and the size of the compressed relay program, and then that program; see RelayPayload.
 struct NeedsArchive {};
 
 /// A Relay writes this message and the next without the code of this file.
@@ -86,10 +81,7 @@ struct RelayResult {
 
 /// The agent's first message.
 struct Hello {
-    int revision = 1;
-    bool supports_tls = false;
-    bool is_public = false;  ///< the host, or the other end of its ssh connection, has a public address
-    std::string zone{};      ///< that it finds itself
+    std::string zone{};  ///< that it finds itself
 };
 /// The host accepts peers.
 struct Ready {
@@ -121,9 +113,14 @@ struct Failed {
     std::string message;
 };
 
+/// The last message of `shoal fleet-agent`.
+struct FleetResult {
+    std::string json;  ///< a join::HostAnswer
+};
+
 using Reply = std::variant<Heartbeat, NeedsProgram, NeedsArchive, Hello, NeedsIndex, NeedsHashes, Ready,
                            Progress, Warning, Done, Failed, RelayReady, RelayProgress, RelayResult,
-                           TunnelData, Probe, Rejected, NeedsSample>;
+                           TunnelData, Probe, Rejected, NeedsSample, FleetResult>;
 
 template <typename Field>
 void for_each_field(TunnelData& m, const Field& field) {
@@ -142,7 +139,7 @@ void for_each_field(OpenTunnel& m, const Field& field) {
 
 template <typename Field>
 void for_each_field(NeedsProgram& m, const Field& field) {
-    field("system", m.system, Presence::kAdded);
+    field("system", m.system);
 }
 
 template <typename Field>
@@ -171,10 +168,7 @@ void for_each_field(RelayResult& m, const Field& field) {
 
 template <typename Field>
 void for_each_field(Hello& m, const Field& field) {
-    field("revision", m.revision, Presence::kAdded);
-    field("supports_tls", m.supports_tls, Presence::kAdded);
-    field("is_public", m.is_public, Presence::kAdded);
-    field("zone", Binary{m.zone}, Presence::kAdded);
+    field("zone", Binary{m.zone});
 }
 
 template <typename Field>
@@ -186,7 +180,7 @@ template <typename Field>
 void for_each_field(Ready& m, const Field& field) {
     field("addresses", m.addresses);
     field("ssh_client", m.ssh_client);
-    field("zone", Binary{m.zone}, Presence::kAdded);
+    field("zone", Binary{m.zone});
 }
 
 template <typename Field>
@@ -197,10 +191,10 @@ void for_each_field(Progress& m, const Field& field) {
     field("peers", m.peers);
     field("seeds", m.seeds);
     field("reason", m.reason);
-    field("delivering", m.delivering, Presence::kAdded);
-    field("pause_ms", m.pause_ms, Presence::kAdded);
-    field("bytes_to_check", m.bytes_to_check, Presence::kAdded);
-    field("waits_for_disk", m.waits_for_disk, Presence::kAdded);
+    field("delivering", m.delivering);
+    field("pause_ms", m.pause_ms);
+    field("bytes_to_check", m.bytes_to_check);
+    field("waits_for_disk", m.waits_for_disk);
 }
 
 template <typename Field>
@@ -212,6 +206,11 @@ template <typename Field>
 void for_each_field(Failed& m, const Field& field) {
     field("code", m.code);
     field("message", m.message);
+}
+
+template <typename Field>
+void for_each_field(FleetResult& m, const Field& field) {
+    field("json", m.json);
 }
 
 /// These return a whole line.

@@ -1,13 +1,11 @@
 #include "client/push/protocol/source_identity.hpp"
 
 #include <fcntl.h>
-#include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <optional>
 #include <system_error>
@@ -18,21 +16,17 @@
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/local_file_system.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client::push {
 namespace {
 
 std::optional<FileIdentity> identify(const std::filesystem::path& path) {
-    constexpr std::uint32_t kZfsMagic = 0x2fc12fc1;
-    constexpr std::array<std::uint32_t, 7> kLocal{
-        EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, OVERLAYFS_SUPER_MAGIC,
-        F2FS_SUPER_MAGIC, TMPFS_MAGIC,     kZfsMagic};
     struct stat file {};
     struct statfs system {};
     if (::stat(path.c_str(), &file) != 0 || ::statfs(path.c_str(), &system) != 0) return std::nullopt;
-    return FileIdentity{file.st_dev, file.st_ino, nanoseconds_of(file.st_mtim),
-                        std::ranges::count(kLocal, static_cast<std::uint32_t>(system.f_type)) > 0};
+    return FileIdentity{file.st_dev, file.st_ino, nanoseconds_of(file.st_mtim), is_local(system)};
 }
 
 class SourceComparison {

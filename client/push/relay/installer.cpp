@@ -2,22 +2,35 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <openssl/evp.h>
 #include <sys/utsname.h>
 
+#include <array>
 #include <utility>
 
 #include "client/portable/archive_file.hpp"
 #include "client/portable/frames.hpp"
 #include "client/portable/gzip.hpp"
 #include "common/base/digest.hpp"
+#include "common/text/hex.hpp"
 
 namespace shoal::client::push {
 namespace {
 
-RelayPayload archive_payload(PortableArchive archive) {
+/// As b2sum prints it.
+std::string blake2_hex(std::string_view bytes) {
+    std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+    if (EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_blake2b512(), nullptr) != 1)
+        return "-";
+    return hex({reinterpret_cast<const char*>(digest.data()), digest.size()});
+}
+
+RelayPayload archive_payload(PortableArchive archive, ArchiveContent content) {
     const std::string relay = gzip_bytes(archive.launcher);
     const SharedBytes bytes = shared_bytes(std::move(archive.bytes));
-    const std::string line = fmt::format("{} {} {}\n", bytes->size(), sha256_hex(*bytes), relay.size());
+    // sha256sum is on more systems, but would take a fifth of the time of a join.
+    const std::string sum = content == ArchiveContent::kDaemon ? blake2_hex(*bytes) : sha256_hex(*bytes);
+    const std::string line = fmt::format("{} {} {}\n", bytes->size(), sum, relay.size());
     return {shared_bytes(line + relay), bytes, shared_bytes(encode_frame({Frame::Kind::kEnd})), bytes};
 }
 
@@ -32,7 +45,7 @@ Installer::Installer(const std::vector<std::string>& archives, const WakeEvent& 
             throw Error(ExitCode::kUsage, path, "is the second archive for " + file.machine,
                         "name one for each architecture");
         answers.program_id.value = shared_bytes(file.archive.id + "\n");
-        answers.archive.value = archive_payload(std::move(file.archive));
+        answers.archive.value = archive_payload(std::move(file.archive), content);
     }
     utsname own{};
     ::uname(&own);
@@ -80,7 +93,7 @@ const SharedBytes* Installer::program_id(const std::string& system) {
 
 const RelayPayload* Installer::archive(const std::string& system) {
     return prepare(systems_.at(system).archive,
-                   [content = content_] { return archive_payload(portable_archive(content)); });
+                   [content = content_] { return archive_payload(portable_archive(content), content); });
 }
 
 }  // namespace shoal::client::push

@@ -23,14 +23,8 @@ std::vector<IpNetwork> addresses_to_exempt(const std::vector<InterfaceAddress>& 
     return exempt;
 }
 
-SessionProfile origin_profile(const PushOptions& options, const std::string& key,
-                              const std::atomic<bool>& tls, bool exempt) {
+SessionProfile origin_profile(const PushOptions& options, const std::string& key, bool exempt) {
     SessionProfile profile = closed_profile(options.network, key);
-    profile.membership = [key, &tls] {
-        NetworkSettings settings;
-        settings.tls = tls;
-        return push_membership(settings, key);
-    };
     profile.origin = true;
     profile.shares_link_with_source = options.copy != nullptr;
     if (exempt) profile.peers_from.clear();  // the hosts' addresses in other networks are unknown
@@ -57,12 +51,9 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
              options.keep_old,
              options.sync,
              replacement_rules(options),
-             options.hosts.size(),
-             true,
-             true},
-      tls_(options.network.tls),
-      zone_(find_zone(origin_profile(options, setup_.key, tls_, !exempt_.empty())).name),
-      server_(options.create.content, origin_profile(options, setup_.key, tls_, !exempt_.empty()),
+             options.hosts.size()},
+      zone_(find_zone(origin_profile(options, setup_.key, !exempt_.empty())).name),
+      server_(options.create.content, origin_profile(options, setup_.key, !exempt_.empty()),
               !options.listen.empty(), wake),
       content_(options, job.facts, wake) {
     setup_.network.zone.clear();
@@ -73,14 +64,6 @@ Origin::Origin(const PushOptions& options, Job& job, const WakeEvent& wake)
             "this machine has no address in the networks of --peers-from, so they apply only between the "
             "hosts");
     setup_message_ = shared_bytes(encode_request(setup_));
-}
-
-const SharedBytes& Origin::content_without_draft() {
-    if (!content_.has_draft()) return content_.message();
-    content_.finish_hashing();
-    if (unserved_) without_draft_ = shared_bytes(encode_request(Content{unserved_->manifest}));
-    serve(unserved_);
-    return without_draft_;
 }
 
 SourceServer::News Origin::step(std::chrono::milliseconds timeout, int wake_fd) {
@@ -131,13 +114,6 @@ void Origin::serve(std::optional<Seed>& seed) {
     if (!seed) return;
     serves_ = true;
     server_.serve(*std::exchange(seed, std::nullopt));
-}
-
-void Origin::use_tls(bool tls) {
-    if (std::exchange(setup_.network.tls, tls) == tls) return;
-    setup_message_ = shared_bytes(encode_request(setup_));
-    tls_ = tls;
-    server_.reload_membership();
 }
 
 void Origin::dial(const std::vector<Endpoint>& peers) {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -29,14 +28,9 @@ class Origin {
     [[nodiscard]] const SharedBytes& setup_message() const { return setup_message_; }
     /// The name of the origin's zone; may be empty.
     [[nodiscard]] const std::string& zone() const { return zone_; }
-    /// Changes the setup and the session.
-    void use_tls(bool tls);
     SourceContent& content() { return content_; }
     SourceSamples& samples() { return samples_; }
     SourceServer& server() { return server_; }
-    /// The Content message for version 0.2.0, or null. If the others get a draft, such hosts have a swarm of
-    /// their own.
-    const SharedBytes& content_without_draft();
     /// The source does not respond, which is not the fault of any host.
     [[nodiscard]] bool is_stalled() const { return stalled_; }
 
@@ -58,12 +52,10 @@ class Origin {
     /// Its own addresses, if none is in the networks of --peers-from. The hosts then admit these too.
     const std::vector<IpNetwork> exempt_;
     Setup setup_;
-    std::atomic<bool> tls_;  ///< for the server's thread
     const std::string zone_;
     SharedBytes setup_message_;
     /// If nothing has changed, or a draft is served, the hosts may never need it.
     std::optional<Seed> unserved_;
-    SharedBytes without_draft_;
     bool serves_ = false;
     bool stalled_ = false;
     Clock::time_point last_step_{};

@@ -125,8 +125,6 @@ SourceContent::Hashed SourceContent::describe(Seed seed, manifest::Manifest pars
         std::ranges::any_of(cache_->record().hashes().groups,
                             [](const auto& group) { return group.second.changed; });
     TreeListing listing = read_attributes(options_, std::exchange(parsed, {}), walk);
-    if (const auto path = first_path_exposed_by(ACCESSPERMS, listing))
-        private_path_ = path_below(options_.create.name, *path);
     std::string attributes = encode_attributes(std::exchange(listing, {}));
     auto message = shared_bytes(encode_request(
         Content{seed.manifest, std::move(attributes), seed.reader != nullptr, seed.known_hashes}));

@@ -64,8 +64,6 @@ class SourceContent {
     [[nodiscard]] StaleHashes stale_piece(std::uint32_t piece) const;
 
     // Call these only once there is a message().
-    /// A path that not everyone may read on the hosts.
-    [[nodiscard]] const std::optional<std::string>& private_path() const { return private_path_; }
     /// Since the source was cached.
     [[nodiscard]] bool has_changes() const { return has_changes_; }
     [[nodiscard]] bool was_pushed_before() const { return was_pushed_before_; }
@@ -92,7 +90,6 @@ class SourceContent {
     // hash_source() writes these seven on its thread, and others read them only after taking its result.
     std::optional<UserCache> cache_;
     manifest::Walk walk_;
-    std::optional<std::string> private_path_;
     bool has_changes_ = false;
     bool was_pushed_before_ = false;
     bool drafted_ = false;

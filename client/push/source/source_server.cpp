@@ -69,10 +69,6 @@ void SourceServer::resolve_draft(std::string manifest) {
     });
 }
 
-void SourceServer::reload_membership() {
-    post([this] { seeder_.step({}, -1); });
-}
-
 void SourceServer::dial(std::vector<Endpoint> peers) {
     post([this, peers = std::move(peers)] {
         if (!seeder_.rechecking()) undialled_.insert(undialled_.end(), peers.begin(), peers.end());

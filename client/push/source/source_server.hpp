@@ -33,8 +33,6 @@ class SourceServer final : private SeedListener {
     void serve(Seed seed);
     /// Gives the first seed its real manifest.
     void resolve_draft(std::string manifest);
-    /// The session asks the profile for its membership before it takes the next call.
-    void reload_membership();
     /// Connects all torrents to these, once they accept peers.
     void dial(std::vector<Endpoint> peers);
     void check_piece(std::uint32_t piece);

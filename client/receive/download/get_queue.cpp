@@ -97,15 +97,7 @@ class Get : public DownloadListener {
         facts.size = result.bytes;
         facts.downloaded = result.downloaded;
         facts.seconds = result.elapsed.count() / 1000;
-        daemon::HookVariables variables = daemon::hook_variables(facts);
-        // What version 0.1 called them.
-        variables.merge(daemon::HookVariables{{"SHOAL_DONE_PATH", facts.path},
-                                              {"SHOAL_DONE_NAME", facts.name},
-                                              {"SHOAL_DONE_INFO_HASH", facts.hash},
-                                              {"SHOAL_DONE_BYTES", std::to_string(facts.size)},
-                                              {"SHOAL_DONE_DOWNLOADED", std::to_string(facts.downloaded)},
-                                              {"SHOAL_DONE_SECONDS", std::to_string(*facts.seconds)}});
-        hook_.emplace(options_.on_done, variables);
+        hook_.emplace(options_.on_done, daemon::hook_variables(facts));
     }
 
   private:

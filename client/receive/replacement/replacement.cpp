@@ -37,14 +37,12 @@ Replacement::Replacement(Place place, manifest::Manifest manifest, std::string_v
       manifest_(std::move(manifest)),
       listing_(list_tree(manifest_)),
       existing_(destination_, manifest_, listing_),
-      has_attributes_(!attributes.empty()),
       rules_(std::move(rules)),
       keep_old_(keep_old),
       stages_everything_(keep_old),
       existed_(is_there(destination_)),
       listener_(std::move(listener)) {
     refuse_likely_mistake(destination_, listing_, rules_);
-    if (!has_attributes_) return;
     decode_attributes(attributes, listing_);
     // The host has to read the content to serve it and to update it.
     for (auto& [path, entry] : listing_) entry.mode |= entry.type == S_IFDIR ? S_IRUSR | S_IXUSR : S_IRUSR;
@@ -175,7 +173,7 @@ std::uint64_t Replacement::missing_space(const Manifest& manifest, const fs::pat
 }
 
 void Replacement::limit_modes_of_merged_directories() {
-    if (!has_attributes_ || rules_.chosen_modes) return;
+    if (rules_.chosen_modes) return;
     bool warned = false;
     for (const std::string& path : survey_.merged) {
         const auto entry = listing_.find(path);
@@ -192,7 +190,7 @@ void Replacement::limit_modes_of_merged_directories() {
 }
 
 bool Replacement::needs_attributes(const EntryStatus& status, const ListedEntry& wanted) const {
-    return has_attributes_ && !(place_.fill && wanted.number == 0) && !has_attributes(status, wanted);
+    return !(place_.fill && wanted.number == 0) && !has_attributes(status, wanted);
 }
 
 std::vector<bool> Replacement::find_staying() const {
@@ -342,7 +340,7 @@ void Replacement::update_record(WorkDirectory& work, std::string_view manifest_b
 }
 
 void Replacement::prepare(const StagingFolder& staging) const {
-    const auto directory = has_attributes_ ? link_status(staging.folder()) : std::nullopt;
+    const auto directory = link_status(staging.folder());
     if (const auto exposed = directory ? first_path_exposed_by(directory->st_mode, listing_) : std::nullopt)
         throw Error(ExitCode::kFileSystem, path_below(destination_, *exposed).string(),
                     "is private, but this file system does not store permissions",

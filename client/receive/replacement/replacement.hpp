@@ -121,7 +121,6 @@ class Replacement final : public DeliveryMethod {
     std::string staging_hash_ = manifest_.info_hash();
     TreeListing listing_;
     ExistingVersion existing_;
-    bool has_attributes_;
     ReplacementRules rules_;
     bool keep_old_;
     bool stages_everything_;  ///< NAME.old needs a copy of each unchanged file

@@ -53,6 +53,11 @@ bool is_folder(const fs::path& path) {
     return ::lstat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode);
 }
 
+/// FAT and exFAT report EPERM, and FUSE and SMB one of the others.
+bool lacks_links(int reason) {
+    return reason == EPERM || reason == ENOSYS || reason == ENOTSUP || reason == EIO;
+}
+
 /// Like make_directories, but not through links: what is below `root` stays below it.
 void make_folders_below(const fs::path& root, const fs::path& relative) {
     fs::path folder = root;
@@ -83,7 +88,8 @@ bool StagingFolder::has_lost_lock() const {
 
 bool StagingFolder::is_intact() const {
     std::error_code missing;
-    return lock_.descriptor() >= 0 && !has_lost_lock() && fs::is_directory(session_folder(), missing);
+    return lock_.descriptor() >= 0 && !has_lost_lock() &&
+           fs::is_directory(follow_link_file(session_folder()), missing);
 }
 
 bool StagingFolder::try_lock() {
@@ -267,7 +273,10 @@ void StagingFolder::deliver_files(const std::string& name, const std::vector<std
 }
 
 int StagingFolder::serve_from(const std::string& name, const std::string& final_name) const {
-    return ::symlink(("../../" + final_name).c_str(), content(name).c_str()) == 0 ? 0 : errno;
+    if (has_links_) return ::symlink(("../../" + final_name).c_str(), content(name).c_str()) == 0 ? 0 : errno;
+    if (name != final_name) return ENOTSUP;
+    write_file_atomically(session_folder(), kDelivered, Overwrite::kYes);
+    return 0;
 }
 
 void StagingFolder::rename_into_place(const fs::path& from, const fs::path& to, OldContent old) const {
@@ -469,6 +478,7 @@ void StagingFolder::remove_if_unused() {
 }
 
 bool StagingFolder::leads_to_target() const {
+    if (follow_link_file(folder_ / kLinkFileName) == folder_ / kDelivered) return true;
     std::array<char, 16> to{};  // both of its targets are shorter
     const ssize_t length = ::readlink(session_folder().c_str(), to.data(), to.size());
     return length > 0 && std::string_view(to.data(), static_cast<std::size_t>(length)) == kDelivered;
@@ -483,6 +493,12 @@ void StagingFolder::point_session_folder(const char* to) {
         int made = ::symlink(to, next.c_str());
         // A killed run may have left one.
         if (made != 0 && errno == EEXIST && ::unlink(next.c_str()) == 0) made = ::symlink(to, next.c_str());
+        if (made != 0 && lacks_links(errno)) {
+            has_links_ = plain_ = false;
+            write_file_atomically(session_folder(), to, Overwrite::kYes);
+            link_ = to;
+            return;
+        }
         if (made != 0) throw file_error(next.string(), errno);
         next_ = nullptr;
         if (link_ == nullptr || !swap()) {

@@ -11,6 +11,7 @@
 #include "client/receive/update/tree_comparison.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
+#include "common/posix/link_file.hpp"
 
 namespace shoal::client {
 
@@ -43,6 +44,7 @@ enum class Durable {
 ///     replaced       the old version, unless that was exchanged with content/NAME
 ///     at             a link to where NAME is: to content/, and after delivery to TARGET
 ///     at.next        what becomes that link next
+///     .shoal-link    replaces both on a file system without symbolic links; see link_file.hpp
 ///
 /// It is on the target's file system, so that delivery is one rename. The class has a function for each step
 /// in which one of these files changes, because a killed run is finished by reading all of them together.
@@ -71,7 +73,9 @@ class StagingFolder {
     [[nodiscard]] bool is_intact() const;
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     /// The folder to give to the session: NAME is in it before and after delivery.
-    [[nodiscard]] std::filesystem::path session_folder() const { return folder_ / "at"; }
+    [[nodiscard]] std::filesystem::path session_folder() const {
+        return folder_ / (has_links_ ? "at" : kLinkFileName);
+    }
     /// Relative to the target, the folder of content().
     [[nodiscard]] std::filesystem::path content_folder() const { return folder_.filename() / "content"; }
     [[nodiscard]] std::filesystem::path content(const std::string& name) const;
@@ -153,6 +157,7 @@ class StagingFolder {
     Access access_;
     FileLock lock_;
     bool finds_lock_ = false;  ///< some file systems give a name and its descriptor different inode numbers
+    bool has_links_ = true;
     // As far as this object knows: null, or one of the two places.
     const char* link_ = nullptr;  ///< where `at` leads
     const char* next_ = nullptr;  ///< where `at.next` leads

@@ -14,6 +14,7 @@
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/libtorrent_versions.hpp"
 #include "common/posix/file_descriptor.hpp"
+#include "common/posix/link_file.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/hex.hpp"
 #include "hashing/holes.hpp"
@@ -165,12 +166,16 @@ mode_t Storage::permissions(lt::file_index_t file) const {
     return files_.file_flags(file) & lt::file_storage::flag_executable ? 0777 : 0666;
 }
 
+std::string Storage::folder() const {
+    return follow_link_file(folder_);
+}
+
 std::string Storage::path_of(lt::file_index_t file) const {
-    return files().file_path(file, folder_);
+    return files().file_path(file, folder());
 }
 
 std::string Storage::parts_path() const {
-    return folder_ + "/" + parts_name_;
+    return folder() + "/" + parts_name_;
 }
 
 OpenFiles::File Storage::create(int index, const std::string& path, std::int64_t size, mode_t mode) {
@@ -178,7 +183,7 @@ OpenFiles::File Storage::create(int index, const std::string& path, std::int64_t
     if (OpenFiles::File known = open_files_.find(this, index, true)) return known;
     const std::size_t number =
         recorded_number(index == kPartsIndex ? files_.end_file() : lt::file_index_t(index));
-    return open_files_.create(this, index, {path, size, mode, recorded_, number, folder_},
+    return open_files_.create(this, index, {path, size, mode, recorded_, number, folder()},
                               [losses = losses_, path](int reason) { losses->add(path, reason); });
 }
 

@@ -78,7 +78,7 @@ class Storage {
     /// Call this with the errno of a failed write, which may also concern earlier writes to that file.
     void write_failed(const std::string& path, int reason) const;
     // For the jobs that concern whole files: storage_jobs.hpp and parts_file.hpp.
-    [[nodiscard]] const std::string& folder() const { return folder_; }
+    [[nodiscard]] std::string folder() const;
     [[nodiscard]] const std::string& parts_name() const { return parts_name_; }
     [[nodiscard]] const FileChoices& choices() const { return choices_; }
     [[nodiscard]] bool read_only() const { return read_only_; }

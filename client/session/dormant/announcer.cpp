@@ -28,7 +28,7 @@ std::chrono::seconds retry_after(int fails) {
 }  // namespace
 
 Announcer::Announcer(fetch::HttpRequests& http, Options options, std::string peer_id, std::uint32_t key)
-    : http_(http), options_(options), self_{std::move(peer_id), key, 0} {}
+    : http_(http), options_(std::move(options)), self_{std::move(peer_id), key, 0} {}
 
 void Announcer::listening(const Endpoint& endpoint) {
     listening_.push_back(endpoint);
@@ -145,6 +145,7 @@ fetch::HttpRequests::Id Announcer::ask(const std::string& url, const std::string
     request.route = fetch::Route::kDirect;
     request.redirects = options_.redirects;
     request.timeout = kAnnounceTimeout;
+    if (options_.fleet_authorities) request.fleet_authorities = options_.fleet_authorities(url);
     request.source = source;
     // Its address is what the tracker tells others.
     if (listening_.size() == 1 && !listening_.front().address.is_unspecified())

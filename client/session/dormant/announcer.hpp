@@ -39,6 +39,7 @@ class Announcer {
     struct Options {
         bool redirects = true;  ///< followed
         std::chrono::seconds shortest_interval{0};
+        std::function<std::string(const std::string& url)> fleet_authorities{};  ///< see HttpRequest
     };
     struct Torrent {
         std::vector<InfoHash> hashes;  ///< two of a hybrid one (BEP 52)

@@ -10,6 +10,7 @@
 #include "client/session/internals/send_hold.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/tcp_state.hpp"
 #include "client/session/wire/wire.hpp"
 
 namespace shoal::client {
@@ -154,21 +155,12 @@ void EqualSlots::set_depth(policy::PeerId id) {
 void EqualSlots::asked(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {
     suppliers_.asked(peer, piece);
     depth_.asked({piece, start}, policy::TimePoint::clock::now());
-    limit_window(peers_.at(peer));
     batches_.release(peer);
 }
 
 void EqualSlots::refused(policy::PeerId peer, policy::PieceIndex piece) {
     suppliers_.refused(peer, piece);
     answer();
-}
-
-void EqualSlots::limit_window(Peer& peer) {
-    lt::tcp::socket* const socket = internals::tcp_socket(peer.connection);
-    if (socket == nullptr || peer.message_id == 0) return;
-    peer.window.asks(socket->native_handle(),
-                     static_cast<std::uint32_t>(internals::request_depth(peer.connection)),
-                     suppliers_.serving().size());
 }
 
 void EqualSlots::received(policy::PeerId peer, policy::PieceIndex piece, std::uint32_t start) {

@@ -11,7 +11,6 @@
 #include "client/policy/served_peers.hpp"
 #include "client/policy/suppliers.hpp"
 #include "client/session/fanout/have_batches.hpp"
-#include "client/session/fanout/receive_window.hpp"
 #include "client/session/fanout/zone_role.hpp"
 
 namespace shoal::client {
@@ -77,7 +76,6 @@ class EqualSlots {
         std::shared_ptr<const ZoneRole> role = nullptr;  ///< null: its zone is not known
         bool rations = false;
         std::optional<policy::PieceIndex> announcing = std::nullopt;  ///< during announced()
-        ReceiveWindow window{};
     };
     [[nodiscard]] bool has(policy::PeerId peer, policy::PieceIndex piece) const;
     [[nodiscard]] std::uint32_t pieces_of(policy::PeerId peer) const;
@@ -86,7 +84,6 @@ class EqualSlots {
     [[nodiscard]] HaveBatches::Activity activity_of(policy::PeerId peer) const;
     /// To the idle neighbours whose turn it is.
     void send_haves();
-    void limit_window(Peer& peer);
     /// Less work than act(), for each block.
     void answer();
     void tell(policy::PeerId peer, Message message);

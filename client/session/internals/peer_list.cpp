@@ -40,12 +40,15 @@ bool begin_with_plain_handshake(const lt::peer_connection_handle& connection, bo
     return true;
 }
 
-void reconnect_encrypted(const lt::peer_connection_handle& ended) {
+bool reconnect(const lt::peer_connection_handle& ended) {
     const lt::torrent_handle torrent = ended.associated_torrent();
-    if (!torrent.is_valid() || !forget_attempt(ended)) return;
-    lt_private::torrent_peer& peer = *entry_of(ended);
-    peer.fast_reconnects = kBothWereTried;
-    torrent.connect_peer(ended.remote(), peer.peer_source(), {});
+    if (!torrent.is_valid() || !forget_attempt(ended)) return false;
+    torrent.connect_peer(ended.remote(), entry_of(ended)->peer_source(), {});
+    return true;
+}
+
+void reconnect_encrypted(const lt::peer_connection_handle& ended) {
+    if (reconnect(ended)) entry_of(ended)->fast_reconnects = kBothWereTried;
 }
 
 std::vector<lt::tcp::endpoint> lift_bans(const lt::torrent_handle& torrent,

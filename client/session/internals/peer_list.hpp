@@ -13,6 +13,9 @@ namespace shoal::client::internals {
 /// @return false if that was done already
 bool forget_attempt(const libtorrent::peer_connection_handle& ended);
 
+/// As forget_attempt(), and names the peer again.
+bool reconnect(const libtorrent::peer_connection_handle& ended);
+
 /// Makes a new outgoing connection use the plain handshake, if it is the first attempt at this peer.
 /// @param always  also if libtorrent would try encryption first
 /// @return whether it does

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
-#include <boost/asio/ssl/error.hpp>
-#include <chrono>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
 #include <libtorrent/extensions.hpp>
@@ -15,16 +13,16 @@
 
 #include "client/session/internals/handshake.hpp"
 #include "client/session/internals/tls_connection.hpp"
+#include "client/session/membership/member_credentials.hpp"
 #include "client/session/membership/member_proof.hpp"
+#include "client/session/membership/refusal_log.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/endpoint.hpp"
-#include "common/base/log.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
 namespace {
 
-constexpr const char* kProofKey = "shoal_member";
 constexpr int kProofTimeoutSeconds = 10;
 constexpr auto kRefusal = lt::errors::banned_by_ip_filter;
 
@@ -38,14 +36,6 @@ class MemberCheck : public lt::torrent_plugin, public std::enable_shared_from_th
 
     [[nodiscard]] const MemberKeys& keys() const { return *keys_; }
 
-    /// At most one line a minute, so that an outsider cannot fill the log.
-    void log_refusal(const Endpoint& peer, const char* why) {
-        const auto now = MemberKeys::Clock::now();
-        if (now < next_line_) return;
-        next_line_ = now + std::chrono::minutes(1);
-        log::warning("refused a peer that is not a member", {{"peer", peer.to_string()}, {"why", why}});
-    }
-
     /// Closes the connection after the current read, at whose end libtorrent sends what it has queued.
     void close_after_read(const lt::peer_connection_handle& connection) {
         boost::asio::post(context_, [connection] { hang_up(connection, kRefusal); });
@@ -54,7 +44,6 @@ class MemberCheck : public lt::torrent_plugin, public std::enable_shared_from_th
   private:
     std::shared_ptr<const MemberKeys> keys_;
     lt::io_context& context_;
-    MemberKeys::Clock::time_point next_line_;
 };
 
 class CheckedPeer : public lt::peer_plugin {
@@ -80,6 +69,7 @@ class CheckedPeer : public lt::peer_plugin {
             const Prover other = connection_.is_outgoing() ? Prover::kListener : Prover::kCaller;
             proven_ =
                 proven_keys({proof.data(), proof.size()}, check_->keys().current()->peer_keys, ends(), other);
+            claims_membership_ = true;
             why_ = "it has another secret, or both ends are behind address translation";
             review();
         }
@@ -88,7 +78,7 @@ class CheckedPeer : public lt::peer_plugin {
         // would also be discarded unsent, so the listener could not log that the secrets differ.
         internals::erase_extended_handshake(handshake);
         if (std::exchange(closing_, true)) return true;
-        check_->log_refusal(remote(), why_);
+        log_refusal(remote(), why_);
         check_->close_after_read(connection_);
         return true;
     }
@@ -103,9 +93,8 @@ class CheckedPeer : public lt::peer_plugin {
     }
 
     void on_disconnect(const lt::error_code& error) override {
-        if (seconds_left_ < 0 && error.category() == boost::asio::error::get_ssl_category() && requires_tls())
-            check_->log_refusal(remote(),
-                                "the TLS handshake failed: it has another secret, or does not use TLS");
+        if (seconds_left_ < 0 && has_member_tls() && !check_->keys().admits(remote().address))
+            log_refusal(remote(), tls_failure(error));
     }
 
     bool on_choke() override { return refuse(); }
@@ -130,7 +119,9 @@ class CheckedPeer : public lt::peer_plugin {
         return from_libtorrent(connection_.remote().address(), connection_.remote().port());
     }
 
-    [[nodiscard]] bool requires_tls() const { return check_->keys().current()->tls; }
+    [[nodiscard]] bool has_member_tls() const {
+        return MemberCredentials::are_used_by(internals::tls_connection(connection_));
+    }
 
     [[nodiscard]] ConnectionEnds ends() const {
         const lt::tcp::endpoint local = connection_.local_endpoint();
@@ -138,7 +129,7 @@ class CheckedPeer : public lt::peer_plugin {
                           from_libtorrent(local.address(), local.port())};
         ConnectionEnd other{connection_.pid().to_string(), remote()};
         // A relay learns nothing from TLS, so a tunnel may replace both endpoints.
-        if (requires_tls()) own.endpoint = other.endpoint = {};
+        if (has_member_tls()) own.endpoint = other.endpoint = {};
         return connection_.is_outgoing() ? ConnectionEnds{own, other} : ConnectionEnds{other, own};
     }
 
@@ -146,9 +137,12 @@ class CheckedPeer : public lt::peer_plugin {
     void review() {
         const auto membership = check_->keys().current();
         version_ = membership->version;
-        accepted_ = check_->keys().admits(remote().address) ||
-                    std::ranges::find_first_of(proven_, membership->peer_keys) != proven_.end();
-        if (membership->tls && internals::tls_connection(connection_) == nullptr) accepted_ = false;
+        const bool lacks_tls = membership->tls && internals::tls_connection(connection_) == nullptr;
+        // An admitted address does not let a member go without TLS.
+        accepted_ =
+            (check_->keys().admits(remote().address) && !(lacks_tls && claims_membership_)) ||
+            (!lacks_tls && std::ranges::find_first_of(proven_, membership->peer_keys) != proven_.end());
+        if (lacks_tls && claims_membership_) why_ = "it has a fleet file, but does not use TLS";
     }
 
     /// Closes the connection unless the peer is accepted.
@@ -156,7 +150,7 @@ class CheckedPeer : public lt::peer_plugin {
     bool refuse() {
         if (accepted_) return false;
         if (closing_) return true;
-        check_->log_refusal(remote(), why_);
+        log_refusal(remote(), why_);
         hang_up(connection_, kRefusal);
         return true;
     }
@@ -164,6 +158,7 @@ class CheckedPeer : public lt::peer_plugin {
     lt::peer_connection_handle connection_;
     std::shared_ptr<MemberCheck> check_;
     std::vector<std::string> proven_;
+    bool claims_membership_ = false;
     bool accepted_ = false;
     bool closing_ = false;   ///< its extended handshake was refused
     int version_ = 0;        ///< of the membership that decided `accepted_`

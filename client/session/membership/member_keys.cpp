@@ -15,7 +15,7 @@ MemberKeys::MemberKeys(MembershipSource source)
 bool MemberKeys::refresh(Clock::time_point now) {
     if (now < next_refresh_) return false;
     auto next = std::make_shared<const Membership>(source_());
-    next_refresh_ = now + next->max_age;
+    next_refresh_ = now + std::chrono::seconds(1);
     if (next->version == version_) return false;
     const Lock lock(mutex_);
     current_ = std::move(next);

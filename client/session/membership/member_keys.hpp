@@ -16,7 +16,7 @@ class MemberKeys {
 
     explicit MemberKeys(MembershipSource source);
 
-    /// Asks the source, unless its last answer is younger than Membership::max_age.
+    /// Asks the source, unless its last answer is younger than a second.
     /// @return whether the membership has changed
     bool refresh(Clock::time_point now);
 

@@ -1,13 +1,11 @@
 #include "client/session/membership/member_proof.hpp"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-#include <openssl/sha.h>
 
 #include <array>
 #include <cstddef>
-#include <stdexcept>
+
+#include "common/base/digest.hpp"
 
 namespace shoal::client {
 namespace {
@@ -33,15 +31,6 @@ bool contains_tag(std::string_view proof, const std::string& tag) {
 }
 
 }  // namespace
-
-std::string hmac_sha256(const std::string& key, const std::string& message) {
-    std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-    if (HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-             reinterpret_cast<const unsigned char*>(message.data()), message.size(), digest.data(),
-             nullptr) == nullptr)
-        throw std::runtime_error("OpenSSL cannot compute HMAC-SHA-256");
-    return {digest.begin(), digest.end()};
-}
 
 std::string member_proof(const std::vector<std::string>& keys, const ConnectionEnds& ends, Prover prover) {
     std::string proof;

@@ -24,8 +24,8 @@ struct ConnectionEnds {
 
 enum class Prover : char { kCaller = 'c', kListener = 'l' };
 
-/// Returns 32 bytes.
-std::string hmac_sha256(const std::string& key, const std::string& message);
+/// The key of the proof in the extended handshake.
+inline constexpr const char* kProofKey = "shoal_member";
 
 /// Returns two tags for each key: one covers the caller's endpoint and one the listener's. Either is
 /// enough, so address translation at one end does no harm. Someone who relays between two members has

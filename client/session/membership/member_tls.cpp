@@ -1,98 +1,129 @@
 #include "client/session/membership/member_tls.hpp"
 
+#include <libtorrent/alert_types.hpp>
+#include <libtorrent/bdecode.hpp>
 #include <libtorrent/session_params.hpp>
-#include <libtorrent/torrent_status.hpp>
-#include <string>
 #include <utility>
 
-#include "client/session/internals/tls_connection.hpp"
+#include "client/session/internals/peer_list.hpp"
+#include "client/session/membership/member_proof.hpp"
+#include "client/session/membership/refusal_log.hpp"
+#include "client/session/wire/connection.hpp"
+#include "client/session/wire/endpoint.hpp"
 #include "client/session/wire/network_thread.hpp"
-#include "common/text/text.hpp"
 
 namespace shoal::client {
 namespace {
 
-/// libtorrent marks a port for SSL torrents with an 's'.
-std::string listen_interfaces(const lt::settings_pack& settings, bool tls) {
-    std::string marked;
-    for (std::string_view endpoint : split_at(settings.get_str(lt::settings_pack::listen_interfaces), ',')) {
-        if (endpoint.ends_with('s')) endpoint.remove_suffix(1);
-        marked.append(marked.empty() ? "" : ",").append(endpoint).append(tls ? "s" : "");
-    }
-    return marked;
-}
+constexpr std::chrono::seconds kHandshakeTimeout{10};
 
-/// A torrent announces only from the ports of its own kind.
-void announce_from_new_ports(const lt::torrent_handle& torrent) {
-    torrent.force_reannounce(0, -1, lt::torrent_handle::ignore_min_interval);
+Endpoint endpoint_of(const lt::tcp::endpoint& peer) {
+    return from_libtorrent(peer.address(), peer.port());
 }
 
 }  // namespace
 
-class MemberTls::Outgoing : public lt::torrent_plugin {
+/// An outgoing connection to an admitted address, at which there may be a member or a standard client.
+class MemberTls::AdmittedPeer : public lt::peer_plugin {
   public:
-    explicit Outgoing(MemberCertificates& certificates) : certificates_(certificates) {}
+    AdmittedPeer(MemberTls& owner, lt::peer_connection_handle connection, bool is_plain)
+        : owner_(owner), connection_(std::move(connection)), may_lack_tls_(!is_plain) {}
 
-    std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
-        if (connection.type() != lt::connection_type::bittorrent || !connection.is_outgoing()) return nullptr;
-        if (SSL* const ssl = internals::tls_connection(connection)) {
-            // The server name is the info-hash, and would not be encrypted.
-            SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, nullptr);
-            certificates_.apply_to(ssl);
-        }
-        return nullptr;
+    void on_connected() override { may_lack_tls_ = false; }
+
+    bool on_extension_handshake(const lt::bdecode_node& handshake) override {
+        if (handshake.dict_find(kProofKey)) owner_.plain_until_.erase(connection_.remote());
+        return true;
+    }
+
+    void on_disconnect(const lt::error_code& error) override {
+        const bool hung_up = is_hang_up(error) || error == lt::errors::timed_out;
+        if (!may_lack_tls_ || (!hung_up && tls_failure(error) != TlsFailure::kNoTls)) return;
+        owner_.plain_until_[connection_.remote()] = Clock::now() + std::chrono::minutes(10);
+        internals::reconnect(connection_);
     }
 
   private:
-    MemberCertificates& certificates_;
+    MemberTls& owner_;
+    lt::peer_connection_handle connection_;
+    bool may_lack_tls_;
 };
 
-std::shared_ptr<MemberTls> MemberTls::add_to(lt::session_params& params, const Membership& membership) {
+class MemberTls::Dialler : public lt::torrent_plugin {
+  public:
+    explicit Dialler(MemberTls& owner) : owner_(owner) {}
+
+    std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override {
+        if (!owner_.tls_ || connection.type() != lt::connection_type::bittorrent || !connection.is_outgoing())
+            return nullptr;
+        const bool is_admitted = owner_.keys_->admits(endpoint_of(connection.remote()).address);
+        const bool is_plain = is_admitted && owner_.plain_until_.contains(connection.remote());
+        if (!is_plain) internals::dial_with_tls(connection, *owner_.context_);
+        return is_admitted ? std::make_shared<AdmittedPeer>(owner_, connection, is_plain) : nullptr;
+    }
+
+  private:
+    MemberTls& owner_;
+};
+
+std::shared_ptr<MemberTls> MemberTls::add_to(lt::session_params& params,
+                                             std::shared_ptr<const MemberKeys> keys) {
     auto plugin = std::make_shared<MemberTls>();
-    plugin->tls_ = membership.tls;
-    if (membership.tls) plugin->certificates_.set_keys(membership.peer_keys);
-    params.settings.set_str(lt::settings_pack::listen_interfaces,
-                            listen_interfaces(params.settings, membership.tls));
-    params.extensions.push_back(plugin);
+    plugin->keys_ = std::move(keys);
+    plugin->has_utp_ = params.settings.get_bool(lt::settings_pack::enable_outgoing_utp);
+    plugin->dialler_ = std::make_shared<Dialler>(*plugin);
+    plugin->apply(*plugin->keys_->current());
+    params.settings.set_bool(lt::settings_pack::enable_outgoing_utp, plugin->has_utp_ && !plugin->tls_);
+    params.extensions.insert(params.extensions.begin(), plugin);
     return plugin;
+}
+
+void MemberTls::apply(const Membership& membership) {
+    tls_ = membership.tls;
+    trackers_.update(membership);
+    if (!tls_ && !context_) return;
+    if (!context_) credentials_.emplace(context_.emplace(boost::asio::ssl::context::tls).native_handle());
+    credentials_->set_keys(membership.peer_keys);
 }
 
 void MemberTls::added(const lt::session_handle& session) {
     session_ = session;
-    torrents_.emplace(session, [this](SSL* incoming) { certificates_.apply_to(incoming); });
-    outgoing_ = std::make_shared<Outgoing>(certificates_);
+    trackers_.apply_to(internals::https_context(session));
 }
 
-std::shared_ptr<lt::torrent_plugin> MemberTls::new_torrent(const lt::torrent_handle& torrent,
-                                                           lt::client_data_t) {
-    if (tls_) {
-        torrents_->set_ssl(torrent, true);
-        // A torrent with no files to check has tried to announce before it got its plugins.
-        if (torrent.status({}).state != lt::torrent_status::checking_resume_data)
-            announce_from_new_ports(torrent);
-    }
-    return outgoing_;
-}
-
-void MemberTls::on_tick() {
-    torrents_->expire_handshakes(internals::SslTorrents::Clock::now(), std::chrono::seconds(10));
-}
-
-void MemberTls::update(const Membership& membership) {
+void MemberTls::update() {
     on_network_thread(session_, [&] {
-        if (membership.tls) certificates_.set_keys(membership.peer_keys);
-        if (std::exchange(tls_, membership.tls) != membership.tls) switch_transport();
+        apply(*keys_->current());
+        on_tick();
+        lt::settings_pack settings;
+        settings.set_bool(lt::settings_pack::enable_outgoing_utp, !tls_);
+        if (has_utp_) session_.apply_settings(std::move(settings));
     });
 }
 
-void MemberTls::switch_transport() {
-    lt::settings_pack settings;
-    settings.set_str(lt::settings_pack::listen_interfaces, listen_interfaces(session_.get_settings(), tls_));
-    session_.apply_settings(std::move(settings));
-    for (const lt::torrent_handle& torrent : session_.get_torrents()) {
-        torrents_->set_ssl(torrent, tls_);
-        announce_from_new_ports(torrent);
-    }
+void MemberTls::on_alert(const lt::alert* alert) {
+    if (alert->type() == lt::listen_succeeded_alert::alert_type) on_tick();
+}
+
+void MemberTls::on_tick() {
+    if (!context_) return;
+    if (!listener_)
+        listener_ = std::make_shared<internals::TlsListener>(
+            session_, *context_,
+            internals::TlsListener::Owner{[this](const lt::address& peer) {
+                                              return !tls_ || keys_->admits(endpoint_of({peer, 0}).address);
+                                          },
+                                          [](const lt::tcp::endpoint& peer, const lt::error_code& error) {
+                                              log_refusal(endpoint_of(peer),
+                                                          error ? tls_failure(error) : TlsFailure::kNoTls);
+                                          }});
+    listener_->take_ports();
+    listener_->close_older_than(kHandshakeTimeout);
+    std::erase_if(plain_until_, [now = Clock::now()](const auto& entry) { return entry.second <= now; });
+}
+
+void MemberTls::abort() {
+    if (listener_) listener_->close_older_than({});
 }
 
 }  // namespace shoal::client

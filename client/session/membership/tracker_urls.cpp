@@ -1,13 +1,30 @@
 #include "client/session/membership/tracker_urls.hpp"
 
+#include <fmt/format.h>
+
 #include <libtorrent/announce_entry.hpp>
 #include <libtorrent/torrent_info.hpp>
 #include <vector>
 
+#include "client/session/membership/tracker_trust.hpp"
 #include "common/base/log.hpp"
+#include "common/net/fleet_tls.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
+namespace {
+
+/// Replaces OpenSSL's words for a failed handshake with a tracker of the fleet.
+void explain_tls(std::string& why) {
+    const auto has = [&](const char* words) { return why.find(words) != std::string::npos; };
+    const fleet_tls::Failure* failure = nullptr;
+    if (has("certificate verify failed")) failure = &fleet_tls::kOtherCertificate;
+    if (has(kOtherSecretReason)) failure = &fleet_tls::kOtherSecret;
+    if (has("wrong version number") || has("packet length too long")) failure = &fleet_tls::kPlainHttp;
+    if (failure != nullptr) why = fmt::format("{}: {}", failure->cause, failure->advice);
+}
+
+}  // namespace
 
 std::string TrackerUrls::with_key(const std::string& url) {
     const auto membership = keys_ ? keys_->current() : nullptr;
@@ -36,7 +53,10 @@ std::string TrackerUrls::without_key(const std::string& url) const {
 void TrackerUrls::remove_key(Event& event) const {
     if (auto* const answered = std::get_if<TrackerAnswered>(&event))
         answered->url = without_key(answered->url);
-    if (auto* const failed = std::get_if<TrackerFailed>(&event)) failed->url = without_key(failed->url);
+    auto* const failed = std::get_if<TrackerFailed>(&event);
+    if (failed == nullptr) return;
+    if (keys_ && !keys_->current()->tracker_authorities(failed->url).empty()) explain_tls(failed->why);
+    failed->url = without_key(failed->url);
 }
 
 void TrackerUrls::add_keys(lt::add_torrent_params& params) {

@@ -35,6 +35,10 @@ class TrackerUrls {
     template <class Trackers>
     Trackers with_keys(Trackers trackers) {
         for (auto& tracker : trackers) tracker.url = with_key(tracker.url);
+        // With TLS, a tracker's udp:// and http:// URLs become one.
+        std::set<std::string> seen;
+        if (keys_)
+            std::erase_if(trackers, [&](const auto& tracker) { return !seen.insert(tracker.url).second; });
         if (std::erase_if(trackers, [](const auto& tracker) { return tracker.url.empty(); }) == 0)
             return trackers;
         for (const std::string& url : own_trackers())

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/ssl/error.hpp>
 #include <functional>
 #include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
@@ -11,6 +12,7 @@
 #include <map>
 #include <utility>
 
+#include "client/session/internals/connection_state.hpp"
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/internals/handshake.hpp"
 #include "client/session/internals/peer_list.hpp"
@@ -129,8 +131,6 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
         if (known_) handshake[kMovedKey] = 1;
     }
 
-    void on_connected() override { connected_ = true; }
-
     bool on_extension_handshake(const lt::bdecode_node& handshake) override {
         if (std::exchange(greeted_, true)) return true;
         const auto listed = handshake.dict_find_string_value(kCardsKey);
@@ -150,7 +150,8 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
     }
 
     void tick() override {
-        const bool unanswered = known_ && !connected_ && Clock::now() - started_ > std::chrono::seconds(1);
+        const bool unanswered =
+            known_ && !greeted_ && !is_established() && Clock::now() - started_ > std::chrono::seconds(1);
         if (unanswered || (watched_ && loses_all_packets(connection_)))
             return hang_up(connection_, lt::errors::timed_out);
         if (!deciding_ && greeted_) try_faster_path();
@@ -183,6 +184,14 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
   private:
     using Clock = PathTable::Clock;
 
+    /// libtorrent reports a TLS connection only after its handshake, for which a busy peer needs time.
+    [[nodiscard]] bool is_established() const {
+        const lt::tcp::socket* const socket = internals::tcp_socket(connection_);
+        lt::error_code unconnected;
+        if (socket != nullptr) socket->remote_endpoint(unconnected);
+        return !unconnected;
+    }
+
     /// The old connection may still deliver data, or be dead. Either way its requests would keep this one
     /// from asking for the same blocks, and libtorrent would not ask again when they are finally dropped.
     void close_replaced(const std::string& old_id) {
@@ -201,7 +210,7 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
         namespace error = boost::asio::error;
         // A peer also closes a connection for a torrent that it does not have, which says nothing of a path
         // that has worked before.
-        if (why == error::eof || why == error::connection_reset)
+        if (is_hang_up(why) || why.category() == error::get_ssl_category())
             return !greeted_ && !paths_->table().is_confirmed(remote_);
         return why == lt::errors::timed_out || why == error::timed_out || why == error::connection_refused ||
                why == error::host_unreachable || why == error::network_unreachable;
@@ -231,11 +240,10 @@ class PathPeer : public lt::peer_plugin, public std::enable_shared_from_this<Pat
     const Clock::time_point started_ = Clock::now();
     std::vector<IpAddress> faster_;
     std::optional<Endpoint> instead_;  ///< to dial when this connection ends
-    bool connected_ = false;
-    bool listed_cards_ = false;  ///< to a peer that dialled, and so may move
-    bool greeted_ = false;       ///< the extended handshake has arrived
-    bool watched_ = false;       ///< it uses a faster path, and another one can replace it
-    bool deciding_ = false;      ///< it waits for a probe, or is being replaced
+    bool listed_cards_ = false;        ///< to a peer that dialled, and so may move
+    bool greeted_ = false;             ///< the extended handshake has arrived
+    bool watched_ = false;             ///< it uses a faster path, and another one can replace it
+    bool deciding_ = false;            ///< it waits for a probe, or is being replaced
 };
 
 std::shared_ptr<lt::peer_plugin> FastPaths::new_connection(const lt::peer_connection_handle& connection) {

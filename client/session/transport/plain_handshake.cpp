@@ -1,12 +1,12 @@
 #include "client/session/transport/plain_handshake.hpp"
 
-#include <boost/asio/error.hpp>
 #include <libtorrent/error_code.hpp>
 #include <libtorrent/span.hpp>
 #include <libtorrent/torrent_handle.hpp>
 #include <utility>
 
 #include "client/session/internals/peer_list.hpp"
+#include "client/session/wire/connection.hpp"
 
 namespace shoal::client {
 namespace lt = libtorrent;
@@ -21,10 +21,7 @@ class PlainDial : public lt::peer_plugin {
     bool on_handshake(lt::span<const char>) override { return false; }  // libtorrent lets go of it then
 
     void on_disconnect(const lt::error_code& why) override {
-        // The last one where it did so while our handshake was still on its way.
-        const bool hung_up = why == boost::asio::error::eof || why == boost::asio::error::connection_reset ||
-                             why == boost::asio::error::broken_pipe;
-        if (connected_ && hung_up) internals::reconnect_encrypted(connection_);
+        if (connected_ && is_hang_up(why)) internals::reconnect_encrypted(connection_);
     }
 
   private:

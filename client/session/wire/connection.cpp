@@ -1,5 +1,7 @@
 #include "client/session/wire/connection.hpp"
 
+#include <boost/asio/error.hpp>
+#include <boost/asio/ssl/error.hpp>
 #include <libtorrent/peer_info.hpp>
 
 #include "client/session/wire/wire.hpp"
@@ -46,6 +48,12 @@ void hang_up(const lt::peer_connection_handle& on, lt::errors::error_code_enum w
     auto copy = on;
     if (copy.native_handle() == nullptr || copy.is_disconnecting()) return;
     copy.disconnect(why, lt::operation_t::bittorrent);
+}
+
+bool is_hang_up(const lt::error_code& why) {
+    namespace error = boost::asio::error;
+    return why == error::eof || why == error::connection_reset || why == error::broken_pipe ||
+           why == boost::asio::ssl::error::stream_truncated;
 }
 
 }  // namespace shoal::client

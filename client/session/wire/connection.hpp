@@ -25,6 +25,8 @@ bool waits_for_reads(const libtorrent::peer_connection_handle& peer);
 bool waits_to_receive(const libtorrent::peer_connection_handle& peer);
 
 void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::error_code_enum why);
+/// Whether the peer has closed the connection, with or without TLS.
+bool is_hang_up(const libtorrent::error_code& why);
 
 /// Returns the connection's plugin whose type() is `type`, or null.
 template <class Plugin>

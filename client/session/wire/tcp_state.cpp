@@ -27,4 +27,12 @@ std::optional<TcpState> tcp_state(int socket) {
                     info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0};
 }
 
+void limit_receive_buffer(int socket) {
+    // Even the 208 KiB that Linux allows by default carry 10 Gbit/s at this round trip.
+    constexpr std::chrono::microseconds kNear{150};
+    constexpr int kBytes = 256 << 10;
+    if (const auto state = tcp_state(socket); state && state->min_round_trip <= kNear)
+        ::setsockopt(socket, SOL_SOCKET, SO_RCVBUF, &kBytes, sizeof kBytes);
+}
+
 }  // namespace shoal::client

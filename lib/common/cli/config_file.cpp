@@ -7,12 +7,10 @@
 #include <cerrno>
 #include <cstdlib>
 #include <istream>
-#include <optional>
 #include <set>
 
 #include "common/base/error.hpp"
 #include "common/cli/config_settings.hpp"
-#include "common/cli/config_text.hpp"
 #include "common/posix/text_file.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/text.hpp"
@@ -57,19 +55,11 @@ bool is_flag(const CLI::Option& option) {
     return option.get_items_expected_max() == 0;
 }
 
-/// One file could serve both shoal and torrentgen in version 0.1.
-bool is_table_of_a_program(std::string_view name) {
-    constexpr std::string_view kTables =
-        " create edit magnet show verify get seed share daemon dht-node doctor add list status pause resume"
-        " remove limit top ";
-    return kTables.find(fmt::format(" {} ", name)) != std::string_view::npos;
-}
-
 /// Sets the options that the settings name.
 class OptionSetter {
   public:
-    OptionSetter(CLI::App& program, Places& places, ConfigFindings& findings)
-        : program_(program), places_(places), findings_(findings) {}
+    OptionSetter(CLI::App& program, Places& places, std::string file)
+        : program_(program), places_(places), file_(std::move(file)) {}
 
     void apply(const ConfigSetting& setting) {
         CLI::App* app =
@@ -79,6 +69,11 @@ class OptionSetter {
     }
 
   private:
+    [[noreturn]] void refuse(const ConfigSetting& setting, std::string_view why,
+                             std::string_view advice) const {
+        throw ConfigError(file_, setting.line, why, advice);
+    }
+
     /// For a key above all tables.
     [[nodiscard]] CLI::App& owner_of(const std::string& key) const {
         const std::vector<CLI::App*> running = program_.get_subcommands();
@@ -90,50 +85,33 @@ class OptionSetter {
         std::vector<std::string> names;
         for (const CLI::App* one : commands_of(program_)) names.push_back(one->get_name());
         if (names.empty())
-            findings_.refuse(setting.line, fmt::format("there is no table '{}'", setting.table),
-                             "move its keys to the top level");
-        if (is_table_of_a_program(setting.table))
-            return findings_.warn(
-                setting.line, fmt::format("[{}] belongs to another program, so it is ignored", setting.table),
-                "give each program its own file");
+            refuse(setting, fmt::format("there is no table '{}'", setting.table),
+                   "move its keys to the top level");
         const auto meant = nearest(setting.table, names);
-        findings_.refuse(setting.line, fmt::format("there is no command '{}'", setting.table),
-                         meant ? fmt::format("did you mean [{}]?", *meant)
-                               : fmt::format("the tables are [{}]", fmt::join(names, "], [")));
-    }
-
-    CLI::Option* find_option(CLI::App& app, const ConfigSetting& setting) {
-        if (CLI::Option* option = app.get_option_no_throw("--" + setting.key)) return option;
-        CLI::Option* option =
-            app.get_option_no_throw(setting.key.size() == 1 ? "-" + setting.key : setting.key);
-        if (option == nullptr)
-            findings_.refuse(setting.line, fmt::format("there is no option '{}'", setting.key),
-                             advice(app, setting.key));
-        findings_.warn(setting.line, fmt::format("'{}' is not the long name of an option", setting.key),
-                       option->get_lnames().empty()
-                           ? "pass it on the command line"
-                           : fmt::format("write '{}'", option->get_lnames().front()));
-        return option;
+        refuse(setting, fmt::format("there is no command '{}'", setting.table),
+               meant ? fmt::format("did you mean [{}]?", *meant)
+                     : fmt::format("the tables are [{}]", fmt::join(names, "], [")));
     }
 
     void set_option(CLI::App& app, const ConfigSetting& setting) {
-        CLI::Option* option = find_option(app, setting);
+        CLI::Option* option = app.get_option_no_throw("--" + setting.key);
+        if (option == nullptr)
+            refuse(setting, fmt::format("there is no option '{}'", setting.key), advice(app, setting.key));
         if (!seen_.insert(option).second)
-            findings_.refuse(setting.line, fmt::format("'{}' is repeated", setting.key), "set it only once");
+            refuse(setting, fmt::format("'{}' is repeated", setting.key), "set it only once");
         if (!option->get_configurable())
-            findings_.refuse(setting.line, fmt::format("'{}' cannot be set in a file", setting.key),
-                             "pass it on the command line");
-        const std::vector<std::string> values =
-            is_flag(*option) ? flag_of(setting) : values_of(*option, setting);
+            refuse(setting, fmt::format("'{}' cannot be set in a file", setting.key),
+                   "pass it on the command line");
+        check_type(*option, setting);
         if (option->count() > 0 || environment_sets(*option)) return;
         try {
-            option->add_result(values);
+            option->add_result(setting.values);
             option->run_callback();
         } catch (const CLI::ParseError& failure) {
-            findings_.refuse(setting.line, failure.what(), {});
+            refuse(setting, failure.what(), {});
         }
         if ((&app == &program_ || app.parsed()) && !option->get_lnames().empty())
-            places_["--" + option->get_lnames().front()] = findings_.place(setting.line);
+            places_["--" + option->get_lnames().front()] = fmt::format("{}:{}", file_, setting.line);
     }
 
     /// Advice for a key that `app` does not know: where it belongs, or what was meant.
@@ -150,38 +128,25 @@ class OptionSetter {
         return "a key is an option's long name without the leading dashes; see --help";
     }
 
-    std::vector<std::string> flag_of(const ConfigSetting& setting) {
-        const std::optional<bool> on =
-            setting.values.size() == 1 ? ini_flag(setting.values.front()) : std::nullopt;
-        const std::string why = fmt::format("'{}' takes a boolean", setting.key);
-        constexpr std::string_view kAdvice = "write true or false, without quotes";
-        if (!on) findings_.refuse(setting.line, why, kAdvice);
-        if (!setting.is_boolean) findings_.warn(setting.line, why, kAdvice);
-        return {*on ? "true" : "false"};
-    }
-
-    std::vector<std::string> values_of(const CLI::Option& option, const ConfigSetting& setting) {
+    void check_type(const CLI::Option& option, const ConfigSetting& setting) const {
+        const auto require = [&](bool is_right, std::string_view why, std::string_view advice) {
+            if (!is_right) refuse(setting, fmt::format("'{}' {}", setting.key, why), advice);
+        };
+        if (is_flag(option))
+            return require(setting.is_boolean, "takes a boolean", "write true or false, without quotes");
         // An empty value would leave the default, which for a restriction is to admit everyone.
-        if (setting.values.empty() ||
-            std::ranges::any_of(setting.values, [](const std::string& one) { return trimmed(one).empty(); }))
-            findings_.refuse(setting.line, fmt::format("'{}' is empty", setting.key),
-                             "give it a value, or remove the line");
-        if (setting.is_boolean)
-            findings_.warn(setting.line, fmt::format("'{}' takes a string or a number", setting.key),
-                           "put strings in \"quotes\"");
-        if (option.get_items_expected_max() > 1) return setting.values;
-        const std::string why = fmt::format("'{}' takes one value", setting.key);
-        const std::string_view advice =
-            setting.is_list ? "remove the brackets" : "set it only once, and put strings in \"quotes\"";
-        if (setting.values.size() > 1) findings_.refuse(setting.line, why, advice);
-        if (setting.is_list) findings_.warn(setting.line, why, advice);
-        return setting.values;
+        const auto is_blank = [](const std::string& one) { return trimmed(one).empty(); };
+        require(!setting.values.empty() && std::ranges::none_of(setting.values, is_blank), "is empty",
+                "give it a value, or remove the line");
+        require(!setting.is_boolean, "takes a string or a number", "put strings in \"quotes\"");
+        require(!setting.is_list || option.get_items_expected_max() > 1, "takes one value",
+                "remove the brackets");
     }
 
     CLI::App& program_;
     std::set<const CLI::Option*> seen_;
     Places& places_;
-    ConfigFindings& findings_;
+    std::string file_;
 };
 
 }  // namespace
@@ -196,11 +161,8 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const 
     if (bytes.size() > kMaxBytes)
         throw Error(ExitCode::kUsage, file, "the file is larger than 1 MiB", "check the path");
     places_.clear();
-    warnings_.clear();
-    ConfigFindings findings(file, warnings_);
-    OptionSetter setter(app_, places_, findings);
-    for (const ConfigSetting& setting : read_settings(decode_text(bytes, file), findings))
-        setter.apply(setting);
+    OptionSetter setter(app_, places_, file);
+    for (const ConfigSetting& setting : read_settings(decode_text(bytes, file), file)) setter.apply(setting);
     return {};
 }
 

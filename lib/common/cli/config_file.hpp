@@ -14,7 +14,6 @@ namespace shoal {
 /// well.
 ///
 /// CLI11's own reader takes TOML for INI: it splits texts at commas, cuts them at '#', and knows no lines.
-/// Version 0.1 used it, so the forms that it accepted are read with a warning.
 class ConfigFile final : public CLI::ConfigTOML {
   public:
     /// `app` must already have its config option when a file is read.
@@ -29,13 +28,9 @@ class ConfigFile final : public CLI::ConfigTOML {
     /// the program or the command that runs; else empty.
     [[nodiscard]] std::string place_of(std::string_view message) const;
 
-    /// What the file should say differently, each as "FILE:LINE: why: what to do".
-    [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
-
   private:
     CLI::App& app_;
     mutable std::map<std::string, std::string, std::less<>> places_;  ///< "--interval" -> "FILE:LINE"
-    mutable std::vector<std::string> warnings_;
 };
 
 }  // namespace shoal

@@ -3,8 +3,9 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
+
+#include "common/base/error.hpp"
 
 namespace shoal {
 
@@ -18,23 +19,13 @@ struct ConfigSetting {
     bool is_boolean = false;
 };
 
-/// Reports what is wrong in a configuration file, as "FILE:LINE: why: what to do".
-class ConfigFindings {
-  public:
-    ConfigFindings(std::string file, std::vector<std::string>& warnings)
-        : file_(std::move(file)), warnings_(warnings) {}
-
-    [[nodiscard]] std::string place(std::size_t line) const;
-    /// Throws Error (kUsage).
-    [[noreturn]] void refuse(std::size_t line, std::string_view why, std::string_view advice) const;
-    void warn(std::size_t line, std::string_view why, std::string_view advice);
-
-  private:
-    std::string file_;
-    std::vector<std::string>& warnings_;
+/// "FILE:LINE: why: what to do" (kUsage).
+struct ConfigError : Error {
+    ConfigError(std::string_view file, std::size_t at_line, std::string_view why, std::string_view advice);
+    std::size_t line;
 };
 
-/// The settings in decoded text, in their order. It is TOML; the INI forms of version 0.1 cause warnings.
-std::vector<ConfigSetting> read_settings(std::string_view text, ConfigFindings& findings);
+/// The settings in decoded TOML text, in the order of their lines. Throws ConfigError.
+std::vector<ConfigSetting> read_settings(std::string_view text, std::string_view file);
 
 }  // namespace shoal

@@ -4,10 +4,8 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <array>
 #include <cstdlib>
 
-#include "common/base/hook_variables.hpp"
 #include "common/text/nearest.hpp"
 #include "common/text/text.hpp"
 
@@ -37,94 +35,26 @@ bool is_set_but_empty(const std::string& name) {
     return value != nullptr && *value == '\0';
 }
 
-bool in_a_hook() {
-    return is_set(std::string(kHookPrefix) + "EVENT");
-}
-
-struct OldOptions {
-    std::string_view commands;  ///< words as in `options`
-    std::string_view options;   ///< long names, each between blanks
-};
-
-/// The options of version 0.1. Those that address a daemon are left out: SHOAL_RPC and SHOAL_RPC_AUTH apply
-/// to every command that has them.
-constexpr std::array<OldOptions, 18> kOldOptions{{
-    {" shoal/get shoal/seed shoal/share shoal/daemon ",
-     " profile rack listen limit-up limit-down no-dht no-lsd no-pex dht-bootstrap peers-from encryption cert"
-     " key seed-for "},
-    {" shoal/get shoal/seed shoal/share ", " peer json quiet "},
-    {" shoal/get ", " output files tracker seed-ratio until-peers-done timeout on-done reuse force sync "},
-    {" shoal/share ", " tracker web-seed output piece-size force "},
-    {" shoal/daemon ",
-     " download-dir state-dir watch-dir add-paused on-done on-error hook-timeout rate seed-ratio seed-idle"
-     " max-peers max-peers-per-torrent rpc-listen no-rpc-port rpc-socket rpc-host-name metrics-listen"
-     " log-format log-level "},
-    {" shoal/dht-node ", " listen dht-bootstrap json quiet "},
-    {" shoal/doctor ", " tracker dht-bootstrap listen to json "},
-    {" shoal/add shoal/list shoal/status shoal/pause shoal/resume shoal/verify shoal/remove shoal/limit ",
-     " json "},
-    {" shoal/add ", " dir paused label files "},
-    {" shoal/remove ", " delete-content "},
-    {" shoal/limit ", " down up "},
-    {" shoal/top ", " interval once "},
-    {" torrentgen/create torrentgen/edit ",
-     " output announce web-seed dht-node private name comment source date force dry-run json "},
-    {" torrentgen/create ",
-     " piece-size format ssl-ca include exclude from-list hidden symlinks executable similar collection"
-     " threads "},
-    {" torrentgen/edit ",
-     " add-announce remove-announce no-announce no-web-seed no-dht-node no-comment no-date public"
-     " new-info-hash "},
-    {" torrentgen/magnet ", " peer "},
-    {" torrentgen/show torrentgen/verify ", " json threads "},
-    {" shoal-tracker/ ",
-     " listen db threads no-udp tls-cert tls-key max-connections max-header-size idle-timeout allow-list"
-     " key-file trusted-proxy external-address max-requests-per-second max-swarms max-peers-per-swarm"
-     " max-peers-per-address interval max-interval numwant max-peers site site-share tracker-id admin-token"
-     " log-format verbose "},
-}};
-
-/// Whether version 0.1 had this option, but only in other commands. A script sets its variable for those.
-/// Commands that came later have always read the old variables of their own program.
-bool belongs_to_other_commands(std::string_view program, std::string_view command,
-                               const std::string& option) {
-    const std::string prefix = " " + std::string(program) + "/";
-    const std::string own = prefix + std::string(command) + " ";
-    bool old_command = false;
-    bool in_this_program = false;
-    bool known = false;
-    for (const OldOptions& old : kOldOptions) {
-        const bool is_own = old.commands.find(own) != std::string_view::npos;
-        old_command = old_command || is_own;
-        if (old.options.find(" " + option + " ") == std::string_view::npos) continue;
-        if (is_own) return false;
-        known = true;
-        in_this_program = in_this_program || old.commands.find(prefix) != std::string_view::npos;
-    }
-    return known && (old_command || !in_this_program);
-}
-
 /// Returns the variable from which an option of this name is read, or nothing.
-std::string variable_of(std::string_view program, std::string_view command, const std::string& name,
-                        bool hook) {
-    const std::string now = environment_name(program, command, name);
-    const std::string old = old_environment_name(name);
-    const bool fact =
-        hook && std::find(kOldHookVariables.begin(), kOldHookVariables.end(), old) != kOldHookVariables.end();
-    const bool use_old = (is_set(old) || is_set_but_empty(old)) && !is_set(now) && !fact &&
-                         !belongs_to_other_commands(program, command, name);
-    return use_old ? old : is_service_link(now) ? "" : now;
+std::string variable_of(std::string_view program, std::string_view command, const std::string& name) {
+    const std::string own = environment_name(program, command, name);
+    // These say which fleet and daemon to use, and so also have one variable for all commands.
+    constexpr std::string_view kOfAllCommands = " fleet rpc rpc-auth rpc-auth-file rpc-token-file ";
+    if (std::string common = "SHOAL_" + upper(name);
+        kOfAllCommands.find(" " + name + " ") != std::string_view::npos && !is_set(own) &&
+        (is_set(common) || is_set_but_empty(common)))
+        return common;
+    return is_service_link(own) ? "" : own;
 }
 
 void bind_options(CLI::App& app, std::string_view program, std::string_view command) {
-    const bool hook = in_a_hook();
     for (CLI::Option* option : app.get_options()) {
         if (option->get_lnames().empty() || !option->get_configurable()) continue;
-        std::string variable = variable_of(program, command, option->get_lnames().front(), hook);
+        std::string variable = variable_of(program, command, option->get_lnames().front());
         // The other names of a flag may negate it.
         for (const std::string& alias : option->get_lnames()) {
             if (is_set(variable) || option->get_expected_min() == 0) break;
-            if (const std::string other = variable_of(program, command, alias, hook); is_set(other))
+            if (const std::string other = variable_of(program, command, alias); is_set(other))
                 variable = other;
         }
         option->envname(variable);
@@ -169,6 +99,10 @@ void validate_variables(CLI::App& app, std::string_view program, std::string_vie
         if (option->count() > 0) continue;
         if (is_set_but_empty(variable) && restricts_access(*option, is_service))
             throw CLI::ValidationError(variable, "the variable is empty: give it a value, or unset it");
+        if (const std::string bare = "SHOAL_" + upper(option->get_single_name());
+            !variable.empty() && !is_set(variable) && is_set(bare) &&
+            (is_service || restricts_access(*option, false)))
+            throw CLI::ValidationError(bare, "there is no such variable: did you mean " + variable + "?");
         if (!is_set(variable)) continue;
         option->add_result(std::getenv(variable.c_str()));
         option->run_callback();
@@ -185,10 +119,6 @@ std::string environment_name(std::string_view program, std::string_view command,
                                                        : "SHOAL_" + upper(program);
     if (!command.empty()) name += "_" + upper(command);
     return name + "_" + upper(option);
-}
-
-std::string old_environment_name(std::string_view option) {
-    return "SHOAL_" + upper(option);
 }
 
 void bind_environment(CLI::App& app, std::string_view program) {

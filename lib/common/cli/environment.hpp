@@ -14,13 +14,9 @@ namespace shoal {
 /// "SHOAL_GET_LIMIT_UP", "SHOAL_TRACKER_INTERVAL", "SHOAL_TORRENTGEN_CREATE_NAME". No two commands share one.
 std::string environment_name(std::string_view program, std::string_view command, std::string_view option);
 
-/// What version 0.1 called it, whatever the command: "SHOAL_LIMIT_UP".
-std::string old_environment_name(std::string_view option);
-
-/// Lets every option of `app` and its commands be set by its variable. The old name works too, where the
-/// new one is not set. A name of version 0.1 applies only to the commands that had the option then. It does
-/// not apply inside a hook if it is a fact about the torrent, as SHOAL_NAME is. The variables that Kubernetes
-/// sets for Services are ignored.
+/// Lets every option of `app` and its commands be set by its variable. Where that is not set, SHOAL_FLEET,
+/// SHOAL_RPC and the variables of the RPC's credentials apply. The variables that Kubernetes sets for
+/// Services are ignored.
 void bind_environment(CLI::App& app, std::string_view program);
 
 /// Throws CLI::ParseError if a variable has an invalid value for an option of the parsed command. CLI11 2.4

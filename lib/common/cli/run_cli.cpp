@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "common/base/error.hpp"
-#include "common/base/log.hpp"
 #include "common/base/version.hpp"
 #include "common/cli/command_doc.hpp"
 #include "common/cli/config_file.hpp"
@@ -90,27 +89,8 @@ void add_generator(CLI::App& app) {
         ->group("");  // for the build, not for people
 }
 
-bool logs_json(const CLI::App* app) {
-    const CLI::Option* format = app->get_option_no_throw("--log-format");
-    return format != nullptr && format->results() == std::vector<std::string>{"json"};
-}
-
-/// @param running  whether the program has configured its log already
-void report_config_warnings(const CLI::App& app, std::string_view program, const ConfigFile& file,
-                            bool running) {
-    const std::vector<CLI::App*> commands = app.get_subcommands();
-    const bool json = logs_json(&app) || std::any_of(commands.begin(), commands.end(), logs_json);
-    for (const std::string& warning : file.warnings()) {
-        if (json && !running) log::configure(log::Level::kInfo, log::Format::kJson);
-        if (json || running)
-            log::warning("the configuration should be corrected", {{"reason", warning}});
-        else
-            report(program, "warning: " + warning);
-    }
-}
-
 std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program,
-                                         const std::function<void(CLI::App&)>& setup, bool running) {
+                                         const std::function<void(CLI::App&)>& setup) {
 #if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
     // As in earlier versions, options are read before a missing command is reported. --generate needs that.
     app.option_defaults()->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
@@ -131,10 +111,9 @@ std::shared_ptr<const ConfigFile> set_up(CLI::App& app, std::string_view program
     for (CLI::App* command : app.get_subcommands({})) command->fallthrough();
     bind_environment(app, program);
     // This runs before any command, but not for --help and --version.
-    app.parse_complete_callback([&app, program, file, running] {
+    app.parse_complete_callback([&app, program] {
         require_compiled_libtorrent_version();
         validate_environment(app, program);
-        report_config_warnings(app, program, *file, running);
     });
     return file;
 }
@@ -182,7 +161,7 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
     CLI::App app{std::string(description), std::string(program)};
     std::shared_ptr<const ConfigFile> file;
     try {
-        file = set_up(app, program, setup, false);
+        file = set_up(app, program, setup);
         std::vector<std::string> words = without_help_command({argv + 1, argv + argc});
         kept_arguments() = words;
         kept_setup() = setup;
@@ -215,7 +194,7 @@ int run_cli(int argc, char** argv, std::string_view program, std::string_view de
 void parse_cli_again(std::vector<std::string> arguments, std::string_view program,
                      const std::function<void(CLI::App&)>& setup) {
     CLI::App app{"", std::string(program)};
-    const auto file = set_up(app, program, setup, true);
+    const auto file = set_up(app, program, setup);
     std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
     try {
         app.parse(std::move(arguments));

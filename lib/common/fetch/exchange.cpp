@@ -141,6 +141,7 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     set(CURLOPT_MAXREDIRS, kMaxRedirects);
     set(CURLOPT_FOLLOWLOCATION, request_.redirects ? 1L : 0L);
     if (request_.timeout.count() > 0) set(CURLOPT_TIMEOUT_MS, static_cast<long>(request_.timeout.count()));
+    if (!request_.fleet_authorities.empty()) require_fleet_tracker();
     set(CURLOPT_ERRORBUFFER, detail_.data());
     set(CURLOPT_HEADERFUNCTION, &Exchange::take_header);
     set(CURLOPT_HEADERDATA, this);
@@ -162,11 +163,41 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     set(CURLOPT_XFERINFODATA, this);
 }
 
+void Exchange::require_fleet_tracker() {
+    const auto set = [this](CURLoption option, auto value) {
+        libcurl().easy_setopt(curl_.get(), option, value);
+    };
+    set(CURLOPT_URL, fleet_tls::over_tls(request_.url).c_str());
+    set(CURLOPT_FOLLOWLOCATION, 0L);
+    curl_blob blob{request_.fleet_authorities.data(), request_.fleet_authorities.size(), CURL_BLOB_NOCOPY};
+    set(CURLOPT_CAINFO_BLOB, &blob);
+    set(CURLOPT_CAINFO, nullptr);
+    set(CURLOPT_CAPATH, nullptr);
+    // These authorities certify only the tracker, which may not know every name by which hosts reach it.
+    set(CURLOPT_SSL_VERIFYHOST, 0L);
+    set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_3));
+    // libcurl shows in no other way who has answered a handshake that failed.
+    set(CURLOPT_DEBUGFUNCTION, &Exchange::watch_handshake);
+    set(CURLOPT_DEBUGDATA, this);
+    set(CURLOPT_VERBOSE, 1L);
+}
+
+int Exchange::watch_handshake(CURL*, curl_infotype type, char* data, std::size_t size, void* self) {
+    if (type != CURLINFO_SSL_DATA_IN) return 0;
+    const std::string_view received(data, size);
+    const fleet_tls::Failure*& failure = static_cast<Exchange*>(self)->handshake_failure_;
+    if (received.starts_with("HTTP/")) failure = &fleet_tls::kPlainHttp;
+    if (received.find(fleet_tls::kTrackerSubject) != std::string_view::npos)
+        failure = &fleet_tls::kOtherSecret;
+    return 0;
+}
+
 void Exchange::add_header(const std::string& header) {
     headers_.reset(libcurl().slist_append(headers_.release(), header.c_str()));
 }
 
 std::string Exchange::last_url() const {
+    if (!request_.fleet_authorities.empty()) return request_.url;
     char* url = nullptr;
     libcurl().easy_getinfo(curl_.get(), CURLINFO_EFFECTIVE_URL, &url);
     return url == nullptr || *url == '\0' ? request_.url : url;
@@ -259,12 +290,22 @@ HttpHead Exchange::finish(CURLcode result) {
     if (failed_) std::rethrow_exception(failed_);
     if (result == CURLE_ABORTED_BY_CALLBACK) throw Error(ExitCode::kInterrupted, request_.url, "interrupted");
     if (result != CURLE_OK && !enough_) {
-        const std::string why = detail_[0] != '\0' ? detail_.data() : libcurl().easy_strerror(result);
-        const auto [kind, code] = classify(result);
-        TransferError failure(
-            code, request_.url, with_proxy_note(why, request_.route, last_url()),
-            kind == Kind::kCertificate ? authorities_of(request_).advice() : request_.advice);
+        std::string why = detail_[0] != '\0' ? detail_.data() : libcurl().easy_strerror(result);
+        auto [kind, code] = classify(result);
+        std::string advice =
+            kind == Kind::kCertificate ? authorities_of(request_).advice(why) : request_.advice;
+        if (!request_.fleet_authorities.empty() &&
+            (kind == Kind::kCertificate || result == CURLE_SSL_CONNECT_ERROR)) {
+            const fleet_tls::Failure& known = handshake_failure_ != nullptr ? *handshake_failure_
+                                              : kind == Kind::kCertificate  ? fleet_tls::kOtherCertificate
+                                                                            : fleet_tls::kNoTls;
+            why = known.cause;
+            advice = known.advice;
+            code = &known == &fleet_tls::kOtherSecret ? ExitCode::kUsage : ExitCode::kNoPeer;
+        }
+        TransferError failure(code, request_.url, with_proxy_note(why, request_.route, last_url()), advice);
         failure.kind = kind;
+        if (advice != request_.advice) failure.handshake_advice = advice;
         failure.summary = libcurl().easy_strerror(result);
         failure.detail = why;
         failure.url = last_url();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/fetch/http_request.hpp"
+#include "common/net/fleet_tls.hpp"
 #include "common/net/libcurl.hpp"
 
 namespace shoal::fetch {
@@ -29,6 +30,7 @@ class Exchange {
     HttpHead finish(CURLcode result);
 
   private:
+    void require_fleet_tracker();
     void add_header(const std::string& header);
     /// True where the body is wanted.
     bool give_head();
@@ -37,6 +39,7 @@ class Exchange {
     static std::size_t take_body(const char* data, std::size_t, std::size_t size, void* self);
     static int check_stop(void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t);
     static curl_socket_t open_socket(void* self, curlsocktype, curl_sockaddr* to);
+    static int watch_handshake(CURL*, curl_infotype type, char* data, std::size_t size, void* self);
     static int note_socket(void* self, curl_socket_t socket, curlsocktype);
     static int check_server(void* self, char* address, char*, int, int local_port);
 
@@ -46,7 +49,8 @@ class Exchange {
     std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers_{nullptr, libcurl().slist_free_all};
     std::array<char, CURL_ERROR_SIZE> detail_{};
     HttpHead head_;
-    std::vector<curl_socket_t> new_sockets_;  ///< libcurl may try several addresses at once
+    std::vector<curl_socket_t> new_sockets_;                 ///< libcurl may try several addresses at once
+    const fleet_tls::Failure* handshake_failure_ = nullptr;  ///< applies if the handshake fails
     bool head_given_ = false;
     bool enough_ = false;        ///< the sink wants no more
     std::exception_ptr failed_;  ///< of the sink: libcurl is C, and must not be thrown through

@@ -43,6 +43,9 @@ struct HttpRequest {
     std::chrono::milliseconds timeout{0};            ///< for the whole request; zero: none
     bool netrc = false;                              ///< sends the password that ~/.netrc has for the host
     std::shared_ptr<const Authorities> authorities;  ///< null: those of the environment
+    /// PEM; may be empty. Then the request uses TLS also with an http:// URL, follows no redirect, and trusts
+    /// only these.
+    std::string fleet_authorities;
 };
 
 /// Adds credentials to a request if they belong to its server, or throws Error to refuse it. May be empty.
@@ -75,9 +78,10 @@ struct TransferError : Error {
     using Error::Error;
 
     Kind kind = Kind::kOther;
-    std::string summary;  ///< libcurl's name for the error
-    std::string detail;   ///< libcurl's full message
-    std::string url;      ///< the last one that was requested, after redirects
+    std::string summary;           ///< libcurl's name for the error
+    std::string detail;            ///< libcurl's full message
+    std::string handshake_advice;  ///< empty unless TLS has failed
+    std::string url;               ///< the last one that was requested, after redirects
 };
 
 /// What becomes of an answer. Each may be empty.

@@ -1,8 +1,6 @@
 #include "common/fleet/fleet.hpp"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <openssl/rand.h>
 
 #include <algorithm>
@@ -12,6 +10,8 @@
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/fleet/secret_text.hpp"
+#include "common/fleet/tracker_certificate.hpp"
+#include "common/net/fleet_tls.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/text.hpp"
@@ -19,25 +19,11 @@
 namespace shoal::fleet {
 namespace {
 
-using Block = std::array<unsigned char, 32>;
-
-std::string bytes_of(const Block& block, bool succeeded) {
-    if (!succeeded) throw Error(ExitCode::kFailed, "OpenSSL", "a key could not be computed");
-    return {block.begin(), block.end()};
-}
-
-std::string derive_key(const std::string& secret, std::string_view label) {
-    const std::vector<unsigned char> message(label.begin(), label.end());
-    Block key{};
-    const bool succeeded = HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()), message.data(),
-                                message.size(), key.data(), nullptr) != nullptr;
-    return bytes_of(key, succeeded);
-}
-
 std::string random_hex() {
-    Block block{};
-    const bool succeeded = RAND_bytes(block.data(), static_cast<int>(block.size())) == 1;
-    return hex(bytes_of(block, succeeded));
+    std::array<unsigned char, 32> block{};
+    if (RAND_bytes(block.data(), static_cast<int>(block.size())) != 1)
+        throw Error(ExitCode::kFailed, "OpenSSL", "it has no random numbers");
+    return hex(std::string(block.begin(), block.end()));
 }
 
 /// Both arguments are concatenated keys.
@@ -58,9 +44,9 @@ bool same_secret(std::string_view one, std::string_view other) {
 
 Fleet::Fleet(FleetFile file, int version) : file_(std::move(file)), version_(version) {
     for (const std::string& secret : file_.secrets) {
-        peer_keys_.push_back(derive_key(secret, "shoal fleet 1 peer"));
-        announce_key_ += hex(derive_key(secret, "shoal fleet 1 announce")).substr(0, kKeyLength);
-        api_token_ += hex(derive_key(secret, "shoal fleet 1 api")).substr(0, kKeyLength);
+        peer_keys_.push_back(hmac_sha256(secret, "shoal fleet 1 peer"));
+        announce_key_ += hex(hmac_sha256(secret, "shoal fleet 1 announce")).substr(0, kKeyLength);
+        api_token_ += hex(hmac_sha256(secret, "shoal fleet 1 api")).substr(0, kKeyLength);
     }
 }
 
@@ -72,8 +58,20 @@ bool Fleet::is_own_tracker(std::string_view url) const {
 
 std::string Fleet::announce_url(std::string_view url) const {
     const std::string origin = url_origin(url);
-    const bool own = is_own_tracker(origin.starts_with("udp:") ? "http" + origin.substr(3) : origin);
-    return own ? origin + "/announce/" + announce_key_ : std::string();
+    const std::string own = origin.starts_with("udp:") ? "http" + origin.substr(3) : origin;
+    if (!is_own_tracker(own)) return {};
+    return (file_.tls ? fleet_tls::over_tls(own) : origin) + "/announce/" + announce_key_;
+}
+
+std::string Fleet::authorities_for(std::string_view url) const {
+    const std::string origin = url_origin(fleet_tls::over_tls(url));
+    const bool is_derived =
+        file_.tls && std::ranges::any_of(file_.trackers, [&](const std::string& own) {
+            return own.starts_with("http:") && url_origin(fleet_tls::over_tls(own)) == origin;
+        });
+    if (!is_derived) return {};
+    std::call_once(authorities_->made, [this] { authorities_->pem = tracker_authorities(file_); });
+    return authorities_->pem;
 }
 
 bool Fleet::accepts_announce(std::string_view key, const IpAddress& source) const {
@@ -113,6 +111,8 @@ Bearer Fleet::bearer_of(std::string_view token) const {
     if (have_common_key(token, api_token_)) return Bearer::kHost;
     const std::string digest = sha256_hex(token);
     if (same_secret(digest, file_.operator_token_sha256)) return Bearer::kOperator;
+    for (const auto& [name, publisher] : file_.publishers)
+        if (same_secret(digest, publisher)) return Bearer::kPublisher;
     return same_secret(digest, file_.read_token_sha256) ? Bearer::kReader : Bearer::kUnknown;
 }
 

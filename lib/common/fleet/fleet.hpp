@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,7 +12,7 @@
 namespace shoal::fleet {
 
 /// The holder of a token.
-enum class Bearer { kUnknown, kReader, kHost, kOperator };
+enum class Bearer { kUnknown, kReader, kHost, kPublisher, kOperator };
 
 /// The credentials that follow from a fleet file. Immutable.
 ///
@@ -38,18 +40,27 @@ class Fleet {
     /// Whether the URL has the scheme, host and port of one of the trackers.
     [[nodiscard]] bool is_own_tracker(std::string_view url) const;
     /// The URL with the announce key, or an empty string for a tracker outside the fleet. A udp:// URL
-    /// belongs to the http:// tracker with the same host and port.
+    /// belongs to the http:// tracker with the same host and port. With TLS, the result is an https:// URL.
     [[nodiscard]] std::string announce_url(std::string_view url) const;
+    /// With TLS, a tracker that the file names by an http:// URL has a certificate that follows from the
+    /// secrets. Returns its authorities as PEM, and an empty string for any other server.
+    [[nodiscard]] std::string authorities_for(std::string_view url) const;
 
     [[nodiscard]] bool accepts_announce(std::string_view key, const IpAddress& source) const;
     [[nodiscard]] Bearer bearer_of(std::string_view token) const;
 
   private:
+    struct Authorities {
+        std::once_flag made;
+        std::string pem;
+    };
+
     FleetFile file_;
     int version_;
     std::vector<std::string> peer_keys_;
     std::string announce_key_;
     std::string api_token_;
+    std::shared_ptr<Authorities> authorities_ = std::make_shared<Authorities>();
 };
 
 /// Takes the same time wherever the two differ.

@@ -18,9 +18,9 @@
 namespace shoal::fleet {
 namespace {
 
-constexpr std::string_view kFormat = "1";
-/// Adds `tls`. Only a file that uses it has this format, for which older programs ask for an upgrade.
-constexpr std::string_view kTlsFormat = "2";
+/// Format 2 adds `tls`, and 3 the publishers. A file without publishers is written as 2.
+constexpr int kNewestFormat = 3;
+constexpr std::string_view kPublishersTable = "publish-token-sha256";
 constexpr std::string_view kClientTable = "client.";
 constexpr std::string_view kCopyAgain = "correct it, or copy the file that 'shoal init' wrote";
 constexpr std::size_t kSha256Digits = 64;
@@ -44,8 +44,12 @@ class FleetFileParser {
             line_ = setting.line;
             if (setting.table.empty())
                 read_key(setting);
-            else
+            else if (setting.table != kPublishersTable)
                 read_client(setting);
+            else if (is_client_name(setting.key))
+                file_.publishers[setting.key] = hex_value(setting, kSha256Digits);
+            else if (!setting.key.empty())
+                refuse("a publisher's name has letters, digits, '-' and '_'");
         }
         require(!file_.trackers.empty(), "trackers");
         require(!file_.secrets.empty(), "secrets");
@@ -53,7 +57,6 @@ class FleetFileParser {
         for (auto& [name, entry] : clients_) {
             line_ = entry.line;
             if (!entry.address || entry.key.empty()) refuse("a client needs an 'address' and a 'key'");
-            if (file_.tls) refuse("a standard client cannot join a fleet with TLS");
             file_.clients.push_back({name, *entry.address, entry.key});
         }
         return std::move(file_);
@@ -76,16 +79,10 @@ class FleetFileParser {
     }
 
     /// The findings of the TOML reader may quote a secret, so only their line number is reported.
-    std::vector<ConfigSetting> settings_of(std::string_view text) {
-        std::vector<std::string> problems;
-        ConfigFindings findings("", problems);
-        try {
-            std::vector<ConfigSetting> settings = read_settings(text, findings);
-            if (problems.empty()) return settings;
-        } catch (const Error& failure) {
-            problems.emplace_back(failure.what());
-        }
-        line_ = parse_number<std::size_t>(split_at(problems.front(), ':').at(1)).value_or(1);
+    std::vector<ConfigSetting> settings_of(std::string_view text) try {
+        return read_settings(text, source_);
+    } catch (const ConfigError& failure) {
+        line_ = failure.line;
         refuse("this line is not valid TOML, or repeats a key");
     }
 
@@ -93,8 +90,9 @@ class FleetFileParser {
         const auto format = std::ranges::find(settings, "format", &ConfigSetting::key);
         require(format != settings.end(), "format");
         line_ = format->line;
-        if (single(*format) != kFormat && single(*format) != kTlsFormat)
-            refuse(fmt::format("this version of shoal reads only formats {} and {}", kFormat, kTlsFormat),
+        if (const int number = parse_number<int>(single(*format)).value_or(0);
+            number < 1 || number > kNewestFormat)
+            refuse(fmt::format("this version of shoal reads only formats 1 to {}", kNewestFormat),
                    "upgrade shoal");
     }
 
@@ -143,7 +141,7 @@ class FleetFileParser {
     void read_client(const ConfigSetting& setting) {
         if (!setting.table.starts_with(kClientTable) ||
             !is_client_name(setting.table.substr(kClientTable.size())))
-            refuse("the only tables are [client.NAME]");
+            refuse("the only tables are [client.NAME] and [publish-token-sha256]");
         ClientEntry& client = clients_[setting.table.substr(kClientTable.size())];
         if (setting.key.empty()) {
             client.line = setting.line;
@@ -203,11 +201,13 @@ std::string fleet_file_text(const FleetFile& file) {
         "# A shoal fleet. Keep this file secret: anyone who can read it can join the fleet.\n"
         "# 'shoal init' rewrites it, and does not keep other comments.\n"
         "format = {}\ntrackers = {}\nsecrets = {}\nroot-keys = {}\noperator-token-sha256 = \"{}\"\n",
-        file.tls ? kTlsFormat : kFormat, toml_array(file.trackers), toml_array(file.secrets),
+        file.publishers.empty() ? 2 : 3, toml_array(file.trackers), toml_array(file.secrets),
         toml_array(file.root_keys), file.operator_token_sha256);
     if (!file.read_token_sha256.empty())
         text += fmt::format("read-token-sha256 = \"{}\"\n", file.read_token_sha256);
-    if (file.tls) text += "tls = true\n";
+    text += fmt::format("tls = {}\n", file.tls);
+    if (!file.publishers.empty()) text += fmt::format("\n[{}]\n", kPublishersTable);
+    for (const auto& [name, digest] : file.publishers) text += fmt::format("{} = \"{}\"\n", name, digest);
     for (const StandardClient& client : file.clients)
         text += fmt::format("\n[{}{}]\naddress = \"{}\"\nkey = \"{}\"\n", kClientTable, client.name,
                             client.address.to_string(), client.key);

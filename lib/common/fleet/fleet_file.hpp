@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,7 +35,8 @@ struct FleetFile {
     std::string read_token_sha256;       ///< empty: there is no such token
     std::vector<std::string> root_keys;  ///< minisign public keys that are trusted to sign a channel's root
     std::vector<StandardClient> clients;
-    bool tls = false;  ///< peer connections use TLS, which rules out `clients`
+    std::map<std::string, std::string> publishers;  ///< the SHA-256 of each one's token, by name
+    bool tls = true;                                ///< between members, and to the trackers
 };
 
 /// Throws Error: kFileSystem, or kUsage for wrong permissions and, with the line number, for wrong content.

@@ -17,6 +17,8 @@ namespace shoal::http {
 namespace {
 
 constexpr std::size_t kReadSize = 4096;
+// The type of a client's first TLS record. No HTTP request begins with it.
+constexpr char kTlsHandshake = 22;
 constexpr auto kLingerTime = std::chrono::seconds(2);
 constexpr auto kForever = std::chrono::hours(24 * 365);
 // Of a body: a longer one gets more time as it arrives.
@@ -47,7 +49,7 @@ Connection<Stream>::~Connection() {
 template <class Stream>
 void Connection<Stream>::start() {
     set_deadline(worker_.now() + worker_.shared().options.request_timeout);
-    stream_.async_handshake([self = this->shared_from_this()](error_code ec) {
+    stream_.async_handshake([self = this->shared_from_this()](error_code ec, std::size_t) {
         if (ec) {
             self->stream_.close();
         } else {
@@ -88,6 +90,12 @@ void Connection<Stream>::on_read(error_code ec, std::size_t bytes) {
         set_deadline(worker_.now() + worker_.shared().options.request_timeout);
     }
     buffers_->input.commit(bytes);
+    if constexpr (!Stream::kTls) {
+        const std::string_view received(static_cast<const char*>(buffers_->input.data().data()), bytes);
+        if (!parser_ && !keep_alive_ && received.starts_with(kTlsHandshake))
+            if (auto tls = worker_.optional_tls())
+                return worker_.start_tls(std::move(tls), stream_.release().release(), remote_, received);
+    }
     run();
 }
 

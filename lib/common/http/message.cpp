@@ -25,6 +25,7 @@ void Response::clear_body() {
 
 void Response::clear() {
     status = 200;
+    reason = {};
     content_type = "text/plain; charset=utf-8";
     clear_body();
     headers.clear();

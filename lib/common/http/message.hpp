@@ -40,6 +40,7 @@ struct Request {
 /// What a handler fills in. It comes empty, with the capacity of earlier answers on the same connection.
 struct Response {
     int status = 200;
+    std::string_view reason;  ///< a constant for the status line; empty: the usual one
     std::string content_type = "text/plain; charset=utf-8";
     std::string body;
     /// Large bytes that follow `body` without being copied. They must stay valid for as long as `owner`,

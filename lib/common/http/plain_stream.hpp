@@ -32,7 +32,7 @@ class PlainStream {
 
     template <class Handler>
     void async_handshake(Handler&& handler) {
-        handler(error_code{});
+        handler(error_code{}, 0);
     }
     template <class Handler>
     void async_read(boost::asio::mutable_buffer buffer, Handler&& handler) {

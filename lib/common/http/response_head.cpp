@@ -8,7 +8,6 @@
 #include <string_view>
 
 namespace shoal::http {
-namespace {}  // namespace
 
 void write_response_head(const Response& response, std::optional<std::uint64_t> length, int version,
                          bool keep_alive, std::string_view date, std::string& out) {
@@ -19,7 +18,7 @@ void write_response_head(const Response& response, std::optional<std::uint64_t> 
     out += "HTTP/1.1 ";
     out += std::to_string(static_cast<unsigned>(response.status));
     out += ' ';
-    out.append(reason.data(), reason.size());
+    out += response.reason.empty() ? std::string_view(reason.data(), reason.size()) : response.reason;
     out += "\r\nDate: ";
     out += date;
     out += "\r\n";
@@ -39,6 +38,7 @@ void write_response_head(const Response& response, std::optional<std::uint64_t> 
         out += value;
         out += "\r\n";
     }
+    if (response.events) out += "X-Accel-Buffering: no\r\n";  // nginx would hold the events back
     // HTTP/1.0 closes unless told otherwise, 1.1 stays open unless told otherwise (RFC 9112, 9.3).
     if (!keep_alive) {
         out += "Connection: close\r\n";

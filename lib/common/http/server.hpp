@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "common/http/certificate.hpp"
@@ -33,7 +34,10 @@ struct ServerOptions {
     /// Unix sockets, for owner and group; requests come from 0.0.0.0 there.
     std::vector<std::filesystem::path> listen_paths;
     unsigned threads = 1;
-    std::optional<TlsFiles> tls;           ///< all addresses then speak TLS and nothing else
+    std::optional<TlsFiles> tls;  ///< all addresses then speak TLS and nothing else
+    /// Without `tls`, a client may choose TLS if this returns a private key and a certificate chain, as PEM.
+    /// It is called for each such connection, from every worker thread.
+    std::function<std::shared_ptr<const std::string>()> optional_tls;
     std::size_t header_limit = 16 * 1024;  ///< request line and headers; more is a 431
     std::size_t body_limit = 1024 * 1024;  ///< more is a 413
     BodyLimit body_limit_of;               ///< where it is set, counts in place of `body_limit`

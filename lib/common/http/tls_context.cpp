@@ -54,6 +54,17 @@ std::shared_ptr<boost::asio::ssl::context> make_tls_context(const TlsFiles& file
     return context;
 }
 
+std::shared_ptr<boost::asio::ssl::context> make_tls_context(const std::string& key_and_chain) {
+    namespace ssl = boost::asio::ssl;
+    auto context = std::make_shared<ssl::context>(ssl::context::tlsv13_server);
+    context->use_certificate_chain(boost::asio::buffer(key_and_chain));
+    context->use_private_key(boost::asio::buffer(key_and_chain), ssl::context::pem);
+    // Clients keep their connections, so a ticket would cost more than it saves.
+    ::SSL_CTX_set_num_tickets(context->native_handle(), 0);
+    SSL_CTX_set_mode(context->native_handle(), SSL_MODE_NO_AUTO_CHAIN);
+    return context;
+}
+
 CertificateValidity validity_of(boost::asio::ssl::context& context) {
     CertificateValidity validity{0, std::numeric_limits<std::int64_t>::max()};
     SSL_CTX* const native = context.native_handle();

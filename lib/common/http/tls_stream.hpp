@@ -7,6 +7,8 @@
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/write.hpp>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "common/http/plain_stream.hpp"
@@ -18,9 +20,10 @@ class TlsStream {
   public:
     using error_code = boost::system::error_code;
 
+    /// @param received  what has been read from the socket already
     TlsStream(boost::asio::io_context& context, std::shared_ptr<boost::asio::ssl::context> tls,
-              boost::asio::ip::tcp protocol, int socket)
-        : tls_(std::move(tls)), stream_(context, *tls_) {
+              boost::asio::ip::tcp protocol, int socket, std::string_view received)
+        : tls_(std::move(tls)), received_(received), stream_(context, *tls_) {
         error_code error;
         stream_.next_layer().assign(protocol, socket, error);
     }
@@ -33,7 +36,8 @@ class TlsStream {
 
     template <class Handler>
     void async_handshake(Handler&& handler) {
-        stream_.async_handshake(boost::asio::ssl::stream_base::server, std::forward<Handler>(handler));
+        stream_.async_handshake(boost::asio::ssl::stream_base::server, boost::asio::buffer(received_),
+                                std::forward<Handler>(handler));
     }
     template <class Handler>
     void async_read(boost::asio::mutable_buffer buffer, Handler&& handler) {
@@ -61,6 +65,7 @@ class TlsStream {
 
   private:
     std::shared_ptr<boost::asio::ssl::context> tls_;  // a reload must not take it from under us
+    std::string received_;
     boost::asio::ssl::stream<boost::asio::ip::tcp::socket> stream_;
 };
 

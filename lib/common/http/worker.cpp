@@ -12,6 +12,7 @@
 #include "common/base/time_of_day.hpp"
 #include "common/http/plain_stream.hpp"
 #include "common/http/response_head.hpp"
+#include "common/http/tls_context.hpp"
 #include "common/http/tls_stream.hpp"
 #include "common/net/socket_address.hpp"
 
@@ -129,8 +130,24 @@ void Worker::take_connection(int socket, const Endpoint& remote) {
         const Lock lock(shared_.tls_mutex);
         tls = shared_.tls;
     }
+    start_tls(std::move(tls), socket, remote, {});
+}
+
+std::shared_ptr<asio::ssl::context> Worker::optional_tls() try {
+    const auto identity = shared_.options.optional_tls ? shared_.options.optional_tls() : nullptr;
+    if (identity != identity_) optional_tls_ = identity ? make_tls_context(*identity) : nullptr;
+    identity_ = identity;
+    return optional_tls_;
+} catch (const std::exception& failure) {
+    log::error("cannot serve TLS", {{"error", failure.what()}});
+    return nullptr;
+}
+
+void Worker::start_tls(std::shared_ptr<asio::ssl::context> tls, int socket, const Endpoint& remote,
+                       std::string_view received) {
     const auto protocol = remote.address.is_v6() ? asio::ip::tcp::v6() : asio::ip::tcp::v4();
-    std::make_shared<Connection<TlsStream>>(*this, remote, context_, std::move(tls), protocol, socket)
+    std::make_shared<Connection<TlsStream>>(*this, remote, context_, std::move(tls), protocol, socket,
+                                            received)
         ->start();
 }
 

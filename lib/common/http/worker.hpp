@@ -55,6 +55,11 @@ class Worker {
     void remove(ConnectionBase& connection);
     [[nodiscard]] std::unique_ptr<Buffers> lend_buffers();
     void return_buffers(std::unique_ptr<Buffers> buffers);
+    /// Null if a client cannot choose TLS.
+    [[nodiscard]] std::shared_ptr<asio::ssl::context> optional_tls();
+    /// @param received  what has been read from the socket already
+    void start_tls(std::shared_ptr<asio::ssl::context> tls, int socket, const Endpoint& remote,
+                   std::string_view received);
 
   private:
     using Listener = asio::posix::stream_descriptor;
@@ -75,6 +80,8 @@ class Worker {
     std::vector<ConnectionBase*> connections_;
     std::chrono::steady_clock::time_point now_ = std::chrono::steady_clock::now();
     std::string date_;
+    std::shared_ptr<const std::string> identity_;  ///< of `optional_tls_`
+    std::shared_ptr<asio::ssl::context> optional_tls_;
     std::chrono::steady_clock::time_point drain_until_;
     bool draining_ = false;
     std::chrono::steady_clock::time_point next_warning_{};

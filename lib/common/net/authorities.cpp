@@ -1,9 +1,11 @@
 #include "common/net/authorities.hpp"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <openssl/x509.h>
 
+#include <ctime>
 #include <system_error>
 #include <utility>
 
@@ -69,7 +71,11 @@ void Authorities::add_directories(const std::string& list) {
     }
 }
 
-std::string Authorities::advice() const {
+std::string Authorities::advice(std::string_view refusal) const {
+    if (refusal.find("certificate has expired") != std::string_view::npos ||
+        refusal.find("certificate is not yet valid") != std::string_view::npos)
+        return fmt::format("this machine's clock says {:%F %R} UTC: correct it, or renew the certificate",
+                           fmt::gmtime(std::time(nullptr)));
     return fmt::format(
         "if the server has a private certificate authority, name its PEM file in one of {}, or its directory "
         "in SSL_CERT_DIR{}",

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 /// The certificate authorities that outgoing TLS connections trust. The rule is documented in docs/client.md,
@@ -33,7 +34,8 @@ class Authorities {
     [[nodiscard]] const std::filesystem::path& system_directory() const { return system_directory_; }
 
     /// What to do about a server whose certificate is refused.
-    [[nodiscard]] std::string advice() const;
+    /// @param refusal  OpenSSL's reason, if it is known
+    [[nodiscard]] std::string advice(std::string_view refusal = {}) const;
 
   private:
     std::filesystem::path system_file_;

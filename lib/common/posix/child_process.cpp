@@ -39,13 +39,6 @@ std::string read_available(FileDescriptor& pipe) {
     return bytes;
 }
 
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
-    std::vector<char*> pointers;
-    for (std::string& word : words) pointers.push_back(word.data());
-    pointers.push_back(nullptr);
-    return pointers;
-}
-
 void set_isolation(posix_spawnattr_t& attributes, ChildProcess::Isolation isolation) {
     int flags = POSIX_SPAWN_SETSIGDEF;
     sigset_t signals;
@@ -62,6 +55,14 @@ void set_isolation(posix_spawnattr_t& attributes, ChildProcess::Isolation isolat
 }
 
 }  // namespace
+
+std::vector<char*> pointers_to(std::vector<std::string>& words) {
+    std::vector<char*> pointers;
+    pointers.reserve(words.size() + 1);
+    for (std::string& word : words) pointers.push_back(word.data());
+    pointers.push_back(nullptr);
+    return pointers;
+}
 
 ChildProcess::ChildProcess(std::vector<std::string> command, Streams streams, Isolation isolation,
                            std::optional<std::vector<std::string>> environment)

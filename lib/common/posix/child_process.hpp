@@ -12,6 +12,9 @@
 
 namespace shoal {
 
+/// The null-terminated array that exec takes.
+std::vector<char*> pointers_to(std::vector<std::string>& words);
+
 /// A running program, which inherits no descriptor but its standard streams. Its pipes never block.
 class ChildProcess {
   public:

@@ -18,6 +18,8 @@ class FileDescriptor {
     ~FileDescriptor() { close(); }
 
     [[nodiscard]] int get() const { return fd_; }
+    /// Gives it up without closing it.
+    [[nodiscard]] int release() { return std::exchange(fd_, -1); }
     /// The result of close(2): where a network file system reports a failed write.
     int close() { return fd_ < 0 ? 0 : ::close(std::exchange(fd_, -1)); }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/error.hpp"
+#include "common/posix/local_file_system.hpp"
 
 namespace shoal {
 namespace {
@@ -29,6 +30,18 @@ FileLock::FileLock(FileDescriptor file) : file_(std::move(file)) {
 
 FileLock::FileLock(const std::filesystem::path& file, mode_t mode, int flags)
     : FileLock(open_lock_file(file, mode, flags)) {}
+
+void FileLock::admit_sqlite() {
+    struct statfs system {};
+    if (state_ != State::kHeld || (::fstatfs(file_.get(), &system) == 0 && is_local(system))) return;
+    ::flock(file_.get(), LOCK_UN);
+    struct flock byte {};
+    byte.l_type = F_WRLCK;
+    byte.l_start = off_t{1} << 50;  // beyond the largest database
+    byte.l_len = 1;
+    if (::fcntl(file_.get(), F_OFD_SETLK, &byte) != 0)
+        state_ = errno == EAGAIN || errno == EACCES ? State::kBusy : State::kUnsupported;
+}
 
 bool FileLock::is_at(const std::filesystem::path& file) const {
     struct stat ours {};

@@ -8,8 +8,7 @@
 
 namespace shoal {
 
-/// An exclusive flock(2) on a file or directory, for as long as the object lives. It does not conflict with
-/// SQLite's locks, which are of the fcntl(2) kind.
+/// An exclusive flock(2) on a file or directory, for as long as the object lives.
 class FileLock {
   public:
     enum class State {
@@ -25,6 +24,10 @@ class FileLock {
     /// The same for a file that is created where it is missing. Throws Error (kFileSystem).
     /// @param flags  of open(2), in addition to those that create the file
     FileLock(const std::filesystem::path& file, mode_t mode, int flags = 0);
+
+    /// NFS and SMB turn flock(2) into a lock on all bytes, which would block SQLite's own locks. On a network
+    /// file system, this trades a held lock for one on a byte that SQLite does not use.
+    void admit_sqlite();
 
     [[nodiscard]] State state() const { return state_; }
     [[nodiscard]] int descriptor() const { return file_.get(); }

@@ -19,6 +19,7 @@
 
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
+#include "common/posix/local_file_system.hpp"
 
 namespace shoal {
 namespace {
@@ -72,14 +73,9 @@ std::optional<LostWriteError> open_each_file(const fs::path& path, const OpenVis
 }  // namespace
 
 bool reports_errors_late(const fs::path& path) {
-    constexpr std::uint32_t kLustre = 0x0BD00BD0;
-    constexpr std::uint32_t kGpfs = 0x47504653;
-    constexpr std::uint32_t kBeeGfs = 0x19830326;
     struct statfs system {};
     if (::statfs(path.c_str(), &system) != 0) return errno != ENOENT;  // its server may be unreachable
-    return has_type(system,
-                    {NFS_SUPER_MAGIC, FUSE_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC, CEPH_SUPER_MAGIC,
-                     V9FS_MAGIC, AFS_SUPER_MAGIC, AFS_FS_MAGIC, kLustre, kGpfs, kBeeGfs});
+    return !is_local(system);
 }
 
 void discard_damaged(const fs::path& file) {

@@ -1,8 +1,9 @@
 #include "common/posix/text_file.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdint>
+#include <boost/endian/conversion.hpp>
+#include <boost/locale/encoding_utf.hpp>
+#include <cstring>
 #include <system_error>
 
 #include "common/base/error.hpp"
@@ -12,45 +13,16 @@
 namespace shoal {
 namespace {
 
-void append_utf8(std::string& out, std::uint32_t code_point) {
-    constexpr std::array<std::uint32_t, 4> kLeadingBits{0, 0xc0, 0xe0, 0xf0};
-    unsigned following = 0;
-    for (const std::uint32_t first : {0x80U, 0x800U, 0x10000U}) following += code_point >= first ? 1 : 0;
-    out += static_cast<char>(kLeadingBits.at(following) | code_point >> (6 * following));
-    while (following > 0) {
-        --following;
-        out += static_cast<char>(0x80U | (code_point >> (6 * following) & 0x3fU));
-    }
-}
-
-/// RFC 2781. iconv(3) would need conversion modules that small container images leave out.
-std::string utf8_of_utf16(std::string_view bytes, std::string_view source) {
-    const std::size_t high_byte = bytes.starts_with('\xfe') ? 0 : 1;
-    const auto damaged = [source] {
-        return Error(ExitCode::kUsage, source, "the file is not valid UTF-16", "save it as UTF-8");
-    };
-    const auto take_unit = [&] {
-        if (bytes.size() < 2) throw damaged();
-        const std::uint32_t high = static_cast<unsigned char>(bytes[high_byte]);
-        const std::uint32_t low = static_cast<unsigned char>(bytes[1 - high_byte]);
-        bytes.remove_prefix(2);
-        return high << 8U | low;
-    };
-    constexpr std::uint32_t kSurrogateMask = 0xfc00;
-    constexpr std::uint32_t kHighSurrogate = 0xd800;
-    constexpr std::uint32_t kLowSurrogate = 0xdc00;
-    std::string out;
-    while (!bytes.empty()) {
-        std::uint32_t code_point = take_unit();
-        if ((code_point & kSurrogateMask) == kLowSurrogate) throw damaged();
-        if ((code_point & kSurrogateMask) == kHighSurrogate) {
-            const std::uint32_t second = take_unit();
-            if ((second & kSurrogateMask) != kLowSurrogate) throw damaged();
-            code_point = 0x10000 + ((code_point - kHighSurrogate) << 10U) + (second - kLowSurrogate);
-        }
-        append_utf8(out, code_point);
-    }
-    return out;
+/// @param bytes  begin with the byte order mark
+std::string utf8_of_utf16(std::string_view bytes, std::string_view source) try {
+    if (bytes.size() % 2 != 0) throw boost::locale::conv::conversion_error();
+    std::u16string units(bytes.size() / 2, 0);
+    std::memcpy(units.data(), bytes.data(), bytes.size());
+    if (units.front() != u'\ufeff')
+        for (char16_t& unit : units) unit = boost::endian::endian_reverse(unit);
+    return boost::locale::conv::utf_to_utf<char>(units, boost::locale::conv::stop);
+} catch (const boost::locale::conv::conversion_error&) {
+    throw Error(ExitCode::kUsage, source, "the file is not valid UTF-16", "save it as UTF-8");
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <array>
+#include <boost/locale/utf.hpp>
 
 namespace shoal {
 namespace {
@@ -24,22 +24,12 @@ bool breaks_line(std::uint32_t c) {
 }  // namespace
 
 std::uint32_t take_code_point(std::string_view& text) {
-    const auto first = static_cast<unsigned char>(text.front());
-    text.remove_prefix(1);
-    if (first < 0x80) return first;
-    const unsigned extra = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : 1;
-    if (first < 0xc2 || first > 0xf4 || text.size() < extra) return kNoCodePoint;
-    std::uint32_t value = first & (0x3fu >> extra);
-    for (unsigned i = 0; i < extra; ++i) {
-        const auto next = static_cast<unsigned char>(text[i]);
-        if ((next & 0xc0) != 0x80) return kNoCodePoint;
-        value = value << 6 | (next & 0x3fu);
-    }
-    constexpr std::array<std::uint32_t, 4> kSmallest{0, 0x80, 0x800, 0x10000};
-    if (value < kSmallest[extra] || value > 0x10ffff || (value >= 0xd800 && value <= 0xdfff))
-        return kNoCodePoint;
-    text.remove_prefix(extra);
-    return value;
+    namespace utf = boost::locale::utf;
+    const char* next = text.data();
+    const utf::code_point value = utf::utf_traits<char>::decode(next, text.data() + text.size());
+    const bool is_valid = value != utf::illegal && value != utf::incomplete;
+    text.remove_prefix(is_valid ? static_cast<std::size_t>(next - text.data()) : 1);
+    return is_valid ? value : kNoCodePoint;
 }
 
 std::string printable(std::string_view text, std::size_t most) {

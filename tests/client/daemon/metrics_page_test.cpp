@@ -29,7 +29,6 @@ TEST(MetricsPage, CountsTorrents) {
     EXPECT_THAT(page, HasSubstr("\nshoal_torrents{state=\"seeding\"} 1\n"));
     EXPECT_THAT(page, HasSubstr("\nshoal_torrents{state=\"checking\"} 1\n"));
     EXPECT_THAT(page, HasSubstr("\nshoal_torrents{state=\"stopped\"} 1\n"));
-    EXPECT_THAT(page, HasSubstr("\nshoal_torrents_failed 1\n"));
     EXPECT_THAT(page, HasSubstr("\nshoal_left_bytes 7\n"));
     EXPECT_THAT(
         page, HasSubstr("\n# TYPE shoal_downloaded_bytes_total counter\nshoal_downloaded_bytes_total 12\n"));

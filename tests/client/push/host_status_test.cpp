@@ -107,40 +107,6 @@ TEST(HostStatus, ItsTimeoutBeginsWhenItNoLongerWaitsForItsTurn) {
     EXPECT_THAT(failure_at(host, 560), testing::StartsWith("made no progress"));
 }
 
-TEST(HostStatus, AnOldAgentIsStartedAgainAfterItsDryRunOnly) {
-    std::vector<HostStatus> hosts{{"a"}};
-    HostStatus& host = hosts[0];
-    host.connected({.revision = 1}, at_second(0));
-    ASSERT_TRUE(host.old_agent);
-    EXPECT_TRUE(host.old_agent->start({}).dry_run);
-    host.awaited = {Awaited::kContent};
-    EXPECT_FALSE(host.finish({Outcome::kReplaced, "/srv/m", 0, "x would be deleted"}, at_second(1)));
-    EXPECT_EQ(host.state, HostState::kQueued);
-    EXPECT_TRUE(host.restarts_after_exit(at_second(2)));
-    EXPECT_THAT(host.awaited, testing::IsEmpty());
-
-    host.connected({.revision = 1}, at_second(3));
-    EXPECT_TRUE(host.old_agent->start({}).keep_old) << "the second login forgot the dry run";
-    EXPECT_FALSE(host.restarts_after_exit(at_second(4)));
-    EXPECT_TRUE(host.finish({Outcome::kReplaced, "/srv/m", 7, {}}, at_second(5)));
-    EXPECT_EQ(host.done.downloaded, 7U);
-    EXPECT_THAT(
-        old_agent_warnings(hosts, "m"),
-        testing::ElementsAre(testing::StartsWith("a: shoal is too old"), testing::EndsWith("kept as m.old")));
-}
-
-TEST(HostStatus, ACurrentAgentFinishesAtOnceAndStaysDoneWhileItServes) {
-    std::vector<HostStatus> hosts{{"a"}};
-    HostStatus& host = hosts[0];
-    host.connected({.revision = kAgentRevision}, at_second(0));
-    EXPECT_FALSE(host.restarts_after_exit(at_second(1)));
-    EXPECT_TRUE(host.finish({}, at_second(1)));
-    host.accepts_peers(7000, at_second(2));
-    EXPECT_EQ(host.state, HostState::kDone);
-    EXPECT_EQ(host.port, 7000);
-    EXPECT_THAT(old_agent_warnings(hosts, "m"), testing::IsEmpty());
-}
-
 TEST(HostStatus, NeedsATunnelOnlyWithoutASeed) {
     HostStatus host{"a"};
     host.accepts_peers(7000, at_second(10));
@@ -217,6 +183,15 @@ TEST(HostTimers, HeartbeatsComeFiveTimesInATimeoutAndAtLeastEveryFifteenSeconds)
         EXPECT_FALSE(timers.heartbeat_is_due(at_second(gap - 1)));
         EXPECT_TRUE(timers.heartbeat_is_due(at_second(gap)));
     }
+}
+
+TEST(HostStatus, AHostStaysDoneWhileItServes) {
+    std::vector<HostStatus> hosts{{"a"}};
+    HostStatus& host = hosts[0];
+    host.enter(HostState::kDone, at_second(1));
+    host.accepts_peers(7000, at_second(2));
+    EXPECT_EQ(host.state, HostState::kDone);
+    EXPECT_EQ(host.port, 7000);
 }
 
 }  // namespace

@@ -25,7 +25,8 @@ TEST(PushProtocol, CarriesAnyBytesInOneLine) {
 TEST(PushProtocol, IgnoresBannersAndUnknownMessagesButNotDamagedOnes) {
     EXPECT_FALSE(decode_reply("Welcome, admin@shoal user"));
     EXPECT_FALSE(decode_reply(R"(@shoal {"type":"new"})"));
-    EXPECT_TRUE(std::holds_alternative<Hello>(decode_reply(R"(0: @shoal {"type":"hello","new":1})").value()));
+    EXPECT_TRUE(std::holds_alternative<Hello>(
+        decode_reply(R"(0: @shoal {"type":"hello","zone":"","new":1})").value()));
     for (const char* line : {R"(@shoal {"type":)", R"(@shoal {"type":"failed"})",
                              R"(@shoal {"type":"failed","code":0,"message":""})",
                              R"(@shoal {"type":"done","outcome":5,"path":"","downloaded":0,"difference":""})",
@@ -47,9 +48,10 @@ TEST(PushProtocol, ContentIsOrdinaryJson) {
     const std::string line =
         R"(@shoal {"attributes":"YQ==","draft":true,"known_hashes":"","manifest":"Pz8/","type":"content"})";
     EXPECT_EQ(encode_request(Content{"???", "a", true}), line + "\n");
-    for (const std::string& form : std::vector<std::string>{
-             line, "0: " + line,
-             R"(@shoal {"attributes":"YQ==","manifest":"Pz8\/","type":"content","draft":true})"})
+    for (
+        const std::string& form : std::vector<std::string>{
+            line, "0: " + line,
+            R"(@shoal {"attributes":"YQ==","manifest":"Pz8\/","type":"content","draft":true,"known_hashes":""})"})
         EXPECT_EQ(encode_request(decode_request(form).value()), line + "\n") << form;
     for (std::size_t size = kMarker.size() + 1; size < line.size(); ++size)
         EXPECT_THROW(decode_request(line.substr(0, size)), Error) << size;

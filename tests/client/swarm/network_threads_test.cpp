@@ -19,6 +19,17 @@ TEST(NetworkThreads, FillTheLinkAsFarAsThereAreCores) {
     EXPECT_EQ(choose_network_threads(fleet, 256, 400'000), 8);
     EXPECT_EQ(choose_network_threads(fleet, 12, 40'000), 6);
     EXPECT_EQ(choose_network_threads(fleet, 2, 40'000), 1);
+
+    SessionProfile encrypted;
+    encrypted.membership = [] {
+        Membership membership;
+        membership.tls = true;
+        return membership;
+    };
+    EXPECT_EQ(choose_network_threads(encrypted, 64, 1000), 1);
+    EXPECT_EQ(choose_network_threads(encrypted, 8, 10'000), 6);
+    EXPECT_EQ(choose_network_threads(encrypted, 32, 40'000), 16);
+    EXPECT_EQ(choose_network_threads(encrypted, 2, 40'000), 1);
 }
 
 TEST(NetworkThreads, DoNotDependOnTheZoneAndAreOneInTheWanProfileUnlessTheUserChooses) {

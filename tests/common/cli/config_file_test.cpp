@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <fstream>
 #include <memory>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -71,20 +70,6 @@ class ConfigFileTest : public testing::Test {
             return what.substr(std::min(what.size(), place.size()));
         }
         return "";
-    }
-
-    /// The warnings about the text, one a line, each from the line's number on.
-    std::string warnings_of(const std::string& text) {
-        CLI::App app;
-        Options options;
-        app.set_config("--config", "f");
-        set_up(app, options);
-        const ConfigFile file(app);
-        std::istringstream input(text);
-        file.from_config(input);
-        std::string all;
-        for (const std::string& warning : file.warnings()) all += warning.substr(2) + "\n";
-        return all;
     }
 
     test::TemporaryFolder folder_;
@@ -160,8 +145,8 @@ TEST_F(ConfigFileTest, NamesUnknownTables) {
 }
 
 TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
-    for (const char* line :
-         {"name = \"open", "some nonsense", "count: 5", "[list", "site = [a", "= 5", "name =\xc2\xa0'a'"}) {
+    for (const char* line : {"name = \"open", "some nonsense", "count: 5", "[list", "site = [a", "= 5",
+                             "name =\xc2\xa0'a'", "name = a.db", "; a comment", "quiet", "count = 2"}) {
         const std::string error = error_of("count = 1\n" + std::string(line));
         EXPECT_TRUE(error.starts_with("2: ")) << line << ": " << error;
         EXPECT_NE(error.find("key = \"text\""), std::string::npos) << error;
@@ -171,7 +156,7 @@ TEST_F(ConfigFileTest, RefusesWhatIsNoToml) {
 
 TEST_F(ConfigFileTest, RefusesLettersThatNoKeyHas) {
     EXPECT_NE(error_of("\xc3\xa9 = true\n"), "");
-    EXPECT_EQ(read("name = \xc5\xac\n").name, "\xc5\xac");
+    EXPECT_NE(error_of("name = \xc5\xac\n"), "");
     EXPECT_EQ(read("name = \"\xc3\xa9\" # \xc3\xa9\n").name, "\xc3\xa9");
 }
 
@@ -182,17 +167,15 @@ TEST_F(ConfigFileTest, RefusesTablesWithoutAName) {
 TEST_F(ConfigFileTest, RefusesValuesOfAnotherKind) {
     EXPECT_EQ(error_of("quiet = \"maybe\"\n"),
               "1: 'quiet' takes a boolean: write true or false, without quotes");
-    EXPECT_EQ(error_of("name = a b\n"),
-              "1: 'name' takes one value: set it only once, and put strings in \"quotes\"");
-    EXPECT_EQ(error_of("count = 1\ncount = 2\n"),
-              "1: 'count' takes one value: set it only once, and put strings in \"quotes\"");
+    for (const char* text : {"name = true", "name = 2026-01-01"})
+        EXPECT_EQ(error_of(text), "1: 'name' takes a string or a number: put strings in \"quotes\"");
     EXPECT_EQ(error_of("site = [\"a\", {b = 1}]\n"),
               "1: 'site' takes a string or a number: put strings in \"quotes\"");
     EXPECT_EQ(error_of("count = [1, 2]\n"), "1: 'count' takes one value: remove the brackets");
     EXPECT_EQ(error_of("check = true\n"), "1: 'check' cannot be set in a file: pass it on the command line");
 }
 
-TEST_F(ConfigFileTest, ReadsAllOfTomlWithoutAWarning) {
+TEST_F(ConfigFileTest, ReadsAllOfToml) {
     const std::string text =
         "name = \"\"\"\n[list]\n; \\\"\"\" # \"x\"\"\"\"\n"
         "site = [ # it's [\n  'a\\', \"b]\\\"\",\n]\n"
@@ -203,49 +186,16 @@ TEST_F(ConfigFileTest, ReadsAllOfTomlWithoutAWarning) {
     EXPECT_EQ(options.sites, (std::vector<std::string>{"a\\", "b]\""}));
     EXPECT_EQ(options.list_name, "y");
     EXPECT_EQ(options.count, 3);
-    EXPECT_EQ(warnings_of(text), "");
     EXPECT_TRUE(error_of(text + "x = 1\n").starts_with("9: "));
 }
 
-TEST_F(ConfigFileTest, ReadsTheTextsOfTheFirstVersionWithAWarning) {
-    const std::vector<std::pair<std::string, std::string>> forms{{"name = a.db # note", "a.db"},
-                                                                 {"n = \"a\"", "a"},
-                                                                 {"name = true", "true"},
-                                                                 {"name = 2026-01-01", "2026-01-01"},
-                                                                 {"name = [\"a\"]", "a"},
-                                                                 {"name = \"C:\\path\"", "C:\\path"},
-                                                                 {"; it's [\nname = \"a # b\"", "a # b"},
-                                                                 {"[default]\nname = 'a'", "a"}};
-    for (const auto& [text, name] : forms) {
-        EXPECT_EQ(read(text).name, name) << text;
-        EXPECT_NE(warnings_of(text), "") << text;
-    }
-    EXPECT_EQ(read("list.list-name = a").list_name, "a");
-}
-
-TEST_F(ConfigFileTest, ReadsTheListsOfTheFirstVersionWithAWarning) {
-    for (const char* text : {"site = a b", "site = a, \"b\"", "site = [a,\n b]", "site = 'a'\nsite = 'b'"}) {
-        EXPECT_EQ(read(text).sites, (std::vector<std::string>{"a", "b"})) << text;
-        EXPECT_NE(warnings_of(text), "") << text;
-    }
-}
-
-TEST_F(ConfigFileTest, ReadsTheFlagsOfTheFirstVersionWithAWarning) {
-    for (const char* text : {"quiet", "quiet = 1", "quiet = \"true\"", "quiet = yes", "quiet = On"})
-        EXPECT_TRUE(read(text).quiet) << text;
-    for (const char* text : {"quiet = 0", "quiet = \"false\"", "quiet = no"})
-        EXPECT_FALSE(read(text).quiet) << text;
-    EXPECT_EQ(warnings_of("\nquiet = 1"),
-              "2: 'quiet' takes a boolean: write true or false, without quotes\n");
-}
-
 TEST_F(ConfigFileTest, RefusesEmptyValues) {
-    for (const char* text : {"site = []", "site = ''", "site = ['a', ' ']", "site ="})
+    for (const char* text : {"site = []", "site = ''", "site = ['a', ' ']"})
         EXPECT_EQ(error_of(text), "1: 'site' is empty: give it a value, or remove the line") << text;
 }
 
 TEST_F(ConfigFileTest, RefusesAnOptionThatIsSetTwice) {
-    EXPECT_TRUE(error_of("name = 'a'\ncount = 1\nname = 'b'").starts_with("3: 'name' is repeated"));
+    EXPECT_TRUE(error_of("name = 'a'\ncount = 1\nname = 'b'").starts_with("3: "));
     EXPECT_TRUE(error_of("name = 'a'\ntitle = 'b'").starts_with("2: 'title' is repeated"));
     EXPECT_THROW(read("list-name = 'a'\n[list]\nlist-name = 'b'", {"list"}), Error);
 }
@@ -253,11 +203,6 @@ TEST_F(ConfigFileTest, RefusesAnOptionThatIsSetTwice) {
 TEST_F(ConfigFileTest, AKeyAboveAllTablesBelongsToTheCommandThatRuns) {
     EXPECT_EQ(read("list-name = 'a'", {"list"}).list_name, "a");
     EXPECT_THROW(read("list-name = 'a'", {"show"}), Error);
-}
-
-TEST_F(ConfigFileTest, WarnsOfTheTableOfAnotherProgram) {
-    EXPECT_EQ(warnings_of("\n[daemon]\nx = 1\n"),
-              "2: [daemon] belongs to another program, so it is ignored: give each program its own file\n");
 }
 
 TEST_F(ConfigFileTest, PlacesTheErrorsOfOptions) {

@@ -11,8 +11,7 @@ namespace {
 class Environment : public testing::Test {
   protected:
     void TearDown() override {
-        for (const char* name : {"SHOAL_TORRENTGEN_CREATE_NAME", "SHOAL_NAME", "SHOAL_LIMIT",
-                                 "SHOAL_HOOK_EVENT", "SHOAL_LABEL", "SHOAL_RPC"})
+        for (const char* name : {"SHOAL_NAME", "SHOAL_RPC", "SHOAL_FOLLOW_RPC", "SHOAL_PEERS_FROM"})
             ::unsetenv(name);
     }
     static std::string value_of(const char* program, const char* command, const char* option) {
@@ -21,10 +20,8 @@ class Environment : public testing::Test {
         app.add_subcommand(command)->add_option(option, value);
         bind_environment(app, program);
         app.parse(command);
+        validate_environment(app, program);
         return value;
-    }
-    static std::string name_of_create(const char* option = "--name") {
-        return value_of("torrentgen", "create", option);
     }
 };
 
@@ -32,35 +29,20 @@ TEST_F(Environment, NamesAreThoseOfOneCommand) {
     EXPECT_EQ(environment_name("shoal", "get", "limit-up"), "SHOAL_GET_LIMIT_UP");
     EXPECT_EQ(environment_name("shoal-tracker", "", "interval"), "SHOAL_TRACKER_INTERVAL");
     EXPECT_EQ(environment_name("torrentgen", "create", "name"), "SHOAL_TORRENTGEN_CREATE_NAME");
-    EXPECT_EQ(old_environment_name("limit-up"), "SHOAL_LIMIT_UP");
 }
 
-TEST_F(Environment, TheNewNameWinsOverTheOldOne) {
-    ::setenv("SHOAL_NAME", "old", 1);
-    EXPECT_EQ(name_of_create(), "old");
-    ::setenv("SHOAL_TORRENTGEN_CREATE_NAME", "new", 1);
-    EXPECT_EQ(name_of_create(), "new");
-}
-
-TEST_F(Environment, AnOldNameAppliesOnlyToTheCommandsThatHadTheOption) {
-    ::setenv("SHOAL_LABEL", "nightly", 1);
-    EXPECT_EQ(value_of("shoal", "add", "--label"), "nightly");
-    EXPECT_EQ(value_of("shoal", "list", "--label"), "");
-    EXPECT_EQ(value_of("shoal", "follow", "--label"), "nightly") << "it has always read this variable";
-    ::setenv("SHOAL_NAME", "for torrentgen", 1);
-    EXPECT_EQ(value_of("shoal", "publish", "--name"), "");
+TEST_F(Environment, OnlyTheDaemonAndTheFleetHaveAVariableForAllCommands) {
+    ::setenv("SHOAL_NAME", "other", 1);
+    EXPECT_EQ(value_of("torrentgen", "create", "--name"), "");
     ::setenv("SHOAL_RPC", "node1", 1);
     EXPECT_EQ(value_of("shoal", "follow", "--rpc"), "node1");
+    ::setenv("SHOAL_FOLLOW_RPC", "node2", 1);
+    EXPECT_EQ(value_of("shoal", "follow", "--rpc"), "node2");
 }
 
-TEST_F(Environment, AHooksFactsAreNoOptions) {
-    ::setenv("SHOAL_HOOK_EVENT", "done", 1);
-    ::setenv("SHOAL_NAME", "model.bin", 1);
-    EXPECT_EQ(name_of_create(), "");
-    ::setenv("SHOAL_LIMIT", "5", 1);
-    EXPECT_EQ(name_of_create("--limit"), "5") << "no fact has this name";
-    ::setenv("SHOAL_TORRENTGEN_CREATE_NAME", "mine", 1);
-    EXPECT_EQ(name_of_create(), "mine");
+TEST_F(Environment, ARestrictionWithoutItsPrefixIsNotIgnored) {
+    ::setenv("SHOAL_PEERS_FROM", "10.0.0.0/8", 1);
+    EXPECT_THROW(value_of("shoal", "get", "--peers-from"), CLI::ValidationError);
 }
 
 }  // namespace

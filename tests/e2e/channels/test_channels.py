@@ -76,7 +76,7 @@ class Publishing(ChannelCase):
     def test_errors_name_what_to_do(self):
         self.create()
         self.assertIn("register it with 'shoal channel register FILE'", self.publish(code=1))
-        self.assertIn("--admin-token-file", self.shoal("channel", "register", "camera/latest", code=2))
+        self.assertIn("--token-file", self.shoal("channel", "register", "camera/latest", code=2))
         self.register()
         self.register()
         self.tracker.stop()

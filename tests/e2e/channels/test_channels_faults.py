@@ -76,7 +76,7 @@ class Liars(FollowingCase):
         random_file(self.content, 300_000, seed=seed)
         self.publish(key=key)
         said = {"sequence": 9, "head": base64.b64encode(self.call("GET", "?part=head")[1]).decode(), "root_version": 1}
-        return f"event: head\ndata: {json.dumps(said)}\n\n".encode()
+        return f"event: heads\ndata: {json.dumps({'camera/latest': said})}\n\n".encode()
 
     def test_a_tracker_that_says_replayed_foreign_and_expired_heads_changes_nothing(self):
         self.create("--after", "camera-latest.channel", "--publisher", "other.pub")
@@ -87,7 +87,7 @@ class Liars(FollowingCase):
         self.register()
         replayed = self.head(3, "camera")
         content = self.release(4)
-        pages = {"/api/v1/channels/camera/latest?events": foreign + expired}
+        pages = {"/api/v1/hosts?events": foreign + expired}
         liar = FileServer(pages)
         self.addCleanup(liar.close)
         self.create("--after", "camera-latest.channel", "--tracker", f"{liar.url}/announce")
@@ -99,7 +99,7 @@ class Liars(FollowingCase):
         self.assertEqual((machine.view()["state"], machine.view()["newest"]), ("waiting", 0))
         self.tracker.start()
         newest = machine.wait("healthy", 4)["newest"]
-        pages["/api/v1/channels/camera/latest?events"] = foreign + replayed + expired
+        pages["/api/v1/hosts?events"] = foreign + replayed + expired
         machine.daemon.wait_for("head refused .*sequence 4 has already been seen, and this head has sequence 3")
         self.assertEqual((machine.view()["state"], machine.view()["newest"]), ("healthy", newest))
         self.assertEqual(machine.current(), {"today": content})

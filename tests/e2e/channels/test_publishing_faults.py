@@ -41,7 +41,7 @@ class Handler(MockHandler):
             content = answer.read()
         if step:
             self.server.disturb(number, True)
-        self.reply(answer.status, content)
+        self.reply(answer.status, content, Shoal_Version=answer.headers["Shoal-Version"])
 
     do_GET = do_PUT = do_POST = relay
 

@@ -191,10 +191,10 @@ class SeveralAndGoals(ClientTest):
         torrent = self.make_torrent(content, name="odd.torrent")
         _, address = self.seed(torrent, content)
         out = self.folder / "hook.out"
-        hook = f'printf "%s\\n" "$SHOAL_HOOK_PATH" "$SHOAL_HOOK_SIZE" "$SHOAL_HOOK_HASH" "$SHOAL_HOOK_EVENT" "$SHOAL_DONE_PATH" > {out}'
+        hook = f'printf "%s\\n" "$SHOAL_HOOK_PATH" "$SHOAL_HOOK_SIZE" "$SHOAL_HOOK_HASH" "$SHOAL_HOOK_EVENT" > {out}'
         done = self.assert_got(self.get(torrent, self.target, "--peer", address, "--on-done", hook))
         path = str(self.target / name)
-        self.assertEqual(out.read_text().splitlines(), [path, "1000", done["info_hash"], "done", path])
+        self.assertEqual(out.read_text().splitlines(), [path, "1000", done["info_hash"], "done"])
         self.assertFalse(pathlib.Path("pwned").exists())
 
     def test_a_service_that_the_hook_starts_keeps_none_of_our_sockets(self):

@@ -41,7 +41,7 @@ class Profiles(ClientTest):
             self.assertEqual(tree(target), {"model.bin": digest(self.content)})
 
     def test_the_environment_chooses_too(self):
-        code, _, errors = self.get(self.torrent, self.folder / "target", env={"SHOAL_PROFILE": "lan"})
+        code, _, errors = self.get(self.torrent, self.folder / "target", env={"SHOAL_GET_PROFILE": "lan"})
         self.assertEqual(code, 2, errors)
         self.assertIn("--profile: lan not in", errors)
 

@@ -1,6 +1,8 @@
 """Who may take part: certificates of SSL torrents, networks of peers, encryption."""
 
-import unittest
+import os
+import socket
+import unittest.mock
 
 from client_support import MIB, ClientTest, digest, random_file, tree
 from shoal_testing.certificates import RSA, make_certificate
@@ -39,6 +41,15 @@ class Certificates(ClientTest):
         _, address = self.seed_with_certificate()
         self.assert_got(self.get(self.torrent, self.target, "--peer", address, *self.certificate("fleet", "leecher")))
         self.assertEqual(tree(self.target), {"model.bin": digest(self.content)})
+
+    def test_a_seed_stops_in_order_during_handshakes(self):
+        # The C library then overwrites freed memory.
+        with unittest.mock.patch.dict(os.environ, GLIBC_TUNABLES="glibc.malloc.tcache_count=0:glibc.malloc.perturb=165"):
+            seed, address = self.seed_with_certificate()
+        for _ in range(5):
+            self.enterContext(socket.create_connection(address.rsplit(":", 1)))
+        self.assert_got(self.get(self.torrent, self.target, "--peer", address, *self.certificate("fleet", "leecher")))
+        self.assertEqual(seed.stop(), 0)
 
     def test_a_peer_with_a_certificate_of_another_authority_gets_nothing(self):
         seed, address = self.seed_with_certificate()

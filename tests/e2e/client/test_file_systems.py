@@ -32,6 +32,22 @@ class FileSystemTest(ClientTest):
         return mounted
 
 
+class WithoutLinks(FileSystemTest):
+    """strace makes symlink(2) fail as it does on FAT and exFAT."""
+
+    def test_get_delivers_and_then_serves_the_delivered_files(self):
+        content, torrent, peer = self.served("directory", ("a", "b/c"))
+        no_links = (tool("strace"), "-Df", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=symlink,symlinkat", "-e", "inject=all:error=EPERM")
+        get = (*no_links, program("shoal"), "get", torrent, "--peer", peer, "--no-dht", "--no-lsd")
+        run([*get, "-o", self.folder / "part", "--files", "b/*", "--seed-for", "0"], check=True)
+        self.assertEqual(tree(self.folder / "part/directory"), {name: data for name, data in tree(content).items() if name != "a"})
+        first = self.enterContext(Background([*get, "-o", self.folder / "first", "--listen", "127.0.0.1:7001", "--seed-for", "1h"], self.folder / "log"))
+        first.wait_for("verified")
+        self.get_quietly(torrent, self.folder / "second", "127.0.0.1:7001")
+        self.assertEqual(first.stop(), 0)
+        self.assertEqual([tree(self.folder / name) for name in ("first", "second")], [tree(content.parent)] * 2)
+
+
 class Fuse(FileSystemTest):
     def setUp(self):
         super().setUp()

@@ -27,6 +27,7 @@ class ProxyHandler(MockHandler):
         connection.request(self.command, self.path.split(url.netloc, 1)[1], body or None, dict(self.headers))
         with connection.getresponse() as answer:
             self.send_response(answer.status)
+            self.send_header("Shoal-Version", answer.getheader("Shoal-Version"))
             self.end_headers()
             self.wfile.write(answer.read())
         connection.close()

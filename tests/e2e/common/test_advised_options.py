@@ -105,7 +105,7 @@ class Advice(ChannelCase):
             self.check(f"shoal {command} --fleet wrong/fleet.toml", "copy the current fleet file")
 
     def test_publish_cannot_create_a_channel_without_the_public_key(self):
-        self.shoal("init", "--tracker", self.url, "-o", "fleet")
+        self.shoal("init", "--tracker", self.url, "-o", "fleet", "--no-tls")  # This tracker has no fleet file.
         (self.folder / "fleet/operator/publisher.pub").unlink()
         self.check(f"shoal publish a/b today --fleet fleet/fleet.toml {LOCAL}", "publisher.pub")
 

@@ -16,7 +16,7 @@ COLUMNS, LINES = 80, 24
 COMMAND_LIST_LINES = 17 + 29  # of 'shoal --help', which has a line for each of 29 commands
 ACTIONS = {"channel": ["create", "sign", "show", "register", "set", "renew", "list", "remove",
                        "latest", "status", "hosts", "forget", "log", "export", "import"],
-           "fleet": ["list", "status", "add", "remove", "verify", "limit", "join", "leave"]}
+           "fleet": ["list", "status", "add", "remove", "verify", "limit", "join", "leave", "forget"]}
 
 
 def commands_of(name):
@@ -157,17 +157,6 @@ class Names(ProgramTest):
         self.assertEqual(done.returncode, 0, done.stderr)
         return torrent.read_bytes()
 
-    def test_trackers_and_nodes_have_both_names_everywhere(self):
-        self.assertEqual(self.create("--tracker", "http://a/announce", "--dht-bootstrap", "10.0.0.1:6881"),
-                         self.create("--announce", "http://a/announce", "--dht-node", "10.0.0.1:6881"))
-        for names in (("--tracker", "--announce"), ("--dht-bootstrap", "--dht-node")):
-            for words in pages():
-                if len(words) == 1:
-                    continue  # of the whole program: examples alone
-                page = shoal(*words, "--help-all").stdout
-                found = [name for name in names if re.search(rf"{name}\b(?!-)", page)]
-                self.assertIn(len(found), (0, 2), (words, found))
-
     def test_no_two_commands_share_a_variable_and_hooks_have_their_own(self):
         seen = {}
         for name in PROGRAMS:
@@ -185,8 +174,7 @@ class Names(ProgramTest):
     def test_a_hooks_facts_are_no_options(self):
         plain = self.create()
         self.assertNotEqual(self.create(env={"SHOAL_TORRENTGEN_CREATE_NAME": "other"}), plain)
-        self.assertNotEqual(self.create(env={"SHOAL_NAME": "other"}), plain, "the name of version 0.1")
-        self.assertEqual(self.create(env={"SHOAL_NAME": "other", "SHOAL_HOOK_EVENT": "done"}), plain)
+        self.assertEqual(self.create(env={"SHOAL_NAME": "other", "SHOAL_HOOK_NAME": "other"}), plain)
 
 
 if __name__ == "__main__":

@@ -141,7 +141,7 @@ class EveryProgram(ConfigurationTest):
         done = self.run_it("shoal-tracker", "--config", "a.toml", "--interval", "25h", "--check-config")
         self.assertTrue(done.stderr.startswith("shoal-tracker: --interval: "), done.stderr)
         done = self.run_it("shoal-tracker", "--config", "a.toml", "--check-config",
-                           environment={"SHOAL_INTERVAL": "25h"})
+                           environment={"SHOAL_TRACKER_INTERVAL": "25h"})
         self.assertTrue(done.stderr.startswith("shoal-tracker: --interval: "), done.stderr)
 
     def test_texts_keep_their_commas_and_hashes(self):

@@ -28,15 +28,15 @@ class Limits(DaemonTest):
 
     def test_configurations(self):
         path = self.folder / "a.toml"
-        path.write_text("trusted-proxy = 10.0.0.5\n" * 5000 + "#" * 900_000)
+        path.write_text("trusted-proxy = [\n" + '"10.0.0.5",\n' * 5000 + "]\n" + "#" * 900_000)
         done = self.check_config()
-        self.assertEqual((done.returncode, done.stderr.count("\n")), (0, 50))
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
         deep = ".".join("a" * 200_000)
         for text in (f"{deep} = 1", f"[{deep}]", f"x = {{{deep} = 1}}", '"=".' * 200_000 + "a = 1", f"[{'a' * 257}]"):
             path.write_text("\n" + text)
             done = self.check_config()
             self.assertEqual(done.returncode, 2)
-            self.assertIn("a.toml:2: a key is longer than 256 bytes", done.stderr)
+            self.assertIn("a.toml:2: " + ("the line has more than 4000 dots" if "." in text else "a key is longer than 256 bytes"), done.stderr)
         os.truncate(path, 5 << 30)
         done = self.check_config()
         self.assertEqual(done.returncode, 2)

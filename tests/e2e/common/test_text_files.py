@@ -93,21 +93,5 @@ class TextFiles(DaemonTest):
         self.assertIn("its line breaks were converted", done.stderr)
 
 
-class FirstVersion(DaemonTest):
-    def test_a_daemon_starts_with_its_configuration_and_warns_in_the_log_format(self):
-        config = self.folder / "daemon.toml"
-        config.write_text('; of the fleet\n[daemon]\nlimit-up = 100Mbps\nadd-paused = yes\nhook-timeout = 48h\n'
-                          '[create]\nprivate = true\n')
-        daemon = self.daemon("--config", config)
-        session = daemon.rpc("session-get")
-        self.assertEqual((session["speed-limit-up"], session["start-added-torrents"]), (12_500, False))
-        log = daemon.output()
-        for line in (1, 3, 4, 5, 6):
-            self.assertIn(f"shoal: warning: {config}:{line}: ", log)
-        config.write_text("log-format = json\n")
-        done = self.run_program("shoal-tracker", "--config", config, "--check-config")
-        self.assertIn(f"{config}:1: the value of 'log-format' is not valid TOML", json.loads(done.stderr)["reason"])
-
-
 if __name__ == "__main__":
     unittest.main()

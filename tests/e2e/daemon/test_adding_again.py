@@ -97,7 +97,7 @@ class AddingAgain(DaemonTest):
         self.assertEqual(self.tracker_urls(daemon), [self.old.url])
 
     def test_a_closed_fleet_takes_no_foreign_tracker(self):
-        made = run([program("shoal"), "init", "--tracker", self.old.url, "-o", self.folder / "fleet"])
+        made = run([program("shoal"), "init", "--tracker", self.old.url, "-o", self.folder / "fleet", "--no-tls"])  # The mock has no TLS.
         self.assertEqual(made.returncode, 0, made.stderr)
         daemon = self.daemon("--fleet", self.folder / "fleet" / "fleet.toml")
         self.shoal(daemon, "add", self.manifest("none"))

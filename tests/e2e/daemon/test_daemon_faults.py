@@ -36,7 +36,7 @@ class FullDisks(DaemonTest):
         self.assertRegex(row["error"], r"content\.bin: No space left on device$")
         self.assertIn("No space left on device", daemon.wait_for("torrent stopped .*").group())
         self.assertEqual(page(daemon, "/healthz"), (200, "ok\n"))
-        self.assertIn("shoal_torrents_failed 1\n", daemon.fetch("/metrics").text)
+        self.assertIn('shoal_torrents_in_trouble{reason="disk_full"} 1\n', daemon.fetch("/metrics").text)
         self.shoal(daemon, "resume", "1")
         self.assertRegex(self.rows(daemon)[0]["error"], r"No space left on device: content\.bin needs .* more")
         # What it has counts: the disk has no room for all of it a second time.

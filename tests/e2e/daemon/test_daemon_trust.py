@@ -97,8 +97,8 @@ class Names(DaemonTest):
         facts = self.folder / "facts"
         facts.mkdir()
         hook = self.folder / "hook"
-        hook.write_text('#!/bin/sh\nprintf "%s\\0" "$SHOAL_NAME" "$SHOAL_PATH" "$#" "$1" "$2" >"$2/new.$SHOAL_ID"\n'
-                        'mv "$2/new.$SHOAL_ID" "$2/$SHOAL_ID"\n')
+        hook.write_text('#!/bin/sh\nprintf "%s\\0" "$SHOAL_HOOK_NAME" "$SHOAL_HOOK_PATH" "$#" "$1" "$2" >"$2/new.$SHOAL_HOOK_ID"\n'
+                        'mv "$2/new.$SHOAL_HOOK_ID" "$2/$SHOAL_HOOK_ID"\n')
         hook.chmod(0o755)
         daemon = self.daemon("--on-done", f"{hook} $(touch_oops) {facts}", cwd=self.folder)
         for number, name in enumerate(names, 1):

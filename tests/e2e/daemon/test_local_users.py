@@ -168,7 +168,7 @@ while True:
             self.assertEqual(self.names(user, "--rpc", f"unix:{path}"), [])
         self.assertEqual(self.python("cat", LIST_IN_PYTHON, f"unix:{path}"), "[]\n")
         self.assertIn("obeys only", self.command("bob", "list", "--rpc", f"unix:{path}", code=2))
-        self.command("root", "list", "--rpc", "unix:@ann", code=4)
+        self.assertEqual(self.names("root", "--rpc", "unix:@ann"), [])
 
     def test_others_can_neither_list_nor_read_the_mirrors_cache(self):
         hub = Hub()

@@ -54,7 +54,7 @@ class FleetFile(ProgramTest):
         self.assertIn("never overwritten", self.init("--tracker", TRACKER, code=FILE_SYSTEM))
         self.assertIn("never overwritten", self.init(code=FILE_SYSTEM))
         invalid_urls = ("udp://t:1", "t:1", "http://u:p@t", "http://t:0", "http://t/announce/key")
-        for words, says in ((["--retire-secrets"], "only one secret"), (["--revoke", "x"], "no client is named"),
+        for words, says in ((["--retire-secrets"], "only one secret"), (["--revoke", "x"], "no client or token is named"),
                             (["--admit", "x"], "is not NAME=ADDRESS"), (["--admit", "../x=10.0.0.1"], "is not NAME=ADDRESS"),
                             (["--admit", "x=0.0.0.0/0"], "admit everyone"), (["--add-secret", "--retire-secrets"], "excludes"),
                             *((["-t", url], "is not a tracker's HTTP URL") for url in invalid_urls)):
@@ -81,7 +81,7 @@ class FleetFile(ProgramTest):
         good = self.file.read_text()
         secret = good.split("secrets = [")[1].split('"')[1]
         end = good.count("\n") + 1
-        cases = [(good.replace("format = 1", "format = 3"), ":3: this version of shoal reads only formats 1 and 2"),
+        cases = [(good.replace("format = 2", "format = 4"), ":3: this version of shoal reads only formats 1 to 3"),
                  (good.replace(secret, secret[:-1]), ":7: a secret must be"),
                  (good.replace(f'"{secret}",', ""), ": 'secrets' is missing or empty"),
                  (good.replace("/announce", "/x"), ":4: a tracker must be"),
@@ -127,7 +127,7 @@ class FleetFile(ProgramTest):
     def test_each_command_sends_the_token_only_to_the_fleets_tracker(self):
         other, seen_by_other = self.server()
         own, seen_by_own = self.server(location=other + "/api/v1/channels/a/b")
-        self.init("--tracker", own)
+        self.init("--tracker", own, "--no-tls")  # The mock has no TLS.
         fleet, rpc, listen = ("--fleet", self.file), ("--rpc", "unix:no-daemon"), ("--listen", "127.0.0.1:0")
         for server, seen, header in ((own, seen_by_own, "Bearer " + derived(self.file, "api")), (other, seen_by_other, None)):
             url = server + "/api/v1/channels/a/b"
@@ -143,7 +143,7 @@ class FleetFile(ProgramTest):
     def test_nothing_goes_to_other_trackers_or_the_dht(self):
         other, seen_by_other = self.server()
         own, seen_by_own = self.server(location=other + "/api/v1/channels/a/b")
-        self.init("--tracker", own)
+        self.init("--tracker", own, "--no-tls")  # The mock has no TLS.
         fleet = ("--fleet", self.file)
         (self.folder / "content").write_text("x")
         for words in (["share", "content"], ["channel", "create", "a/b"]):

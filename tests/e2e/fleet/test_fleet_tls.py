@@ -1,4 +1,4 @@
-"""A fleet that was set up with `shoal init --tls`."""
+"""The encryption of a fleet, between its hosts and to its tracker."""
 
 import hashlib
 import hmac
@@ -12,10 +12,12 @@ import tomllib
 import unittest.mock
 
 from client_support import MIB, random_file
-from fleet_support import FleetCase
+from fleet_support import FleetCase, derived
 from shoal_testing import namespaces
 from shoal_testing.capture import Capture
 from shoal_testing.certificates import ED25519, make_certificate
+from shoal_testing.clients import aria2, transmission
+from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import PATIENCE, Background, run, wait_until
 from shoal_testing.tools import program, tool
 
@@ -28,7 +30,6 @@ class FleetTls(FleetCase):
         super().setUp()
         self.content = random_file(self.folder / "weights", MIB)
         self.peer = f"{self.origin.address}:6881"
-        self.init("--tls")
 
     def init(self, *words: str, code: int = 0) -> str:
         return str(self.shoal(self.origin, "init", "-o", self.fleet.parent, *words, code=code))
@@ -99,12 +100,12 @@ class FleetTls(FleetCase):
         self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=str(self.folder / "pem")))
         self.tracker_url = f"https://{self.origin.address}:6969/announce"
         self.fleet = self.folder / "https" / "fleet.toml"
-        self.init("--tls", "--tracker", self.tracker_url)
+        self.init("--tracker", self.tracker_url)
         self.start_tracker(self.fleet, "--tls-cert", "pem", "--tls-key", "key")
         self.seed()
         self.assert_gets(self.fleet, self.magnet)
 
-    def test_over_utp(self) -> None:
+    def test_with_the_profile_that_prefers_utp(self) -> None:
         self.seed("--profile", "internet")
         self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer, "--profile", "internet")
 
@@ -123,7 +124,6 @@ class FleetTls(FleetCase):
         daemon.wait_for("listening for peers address=10.77.9.9:6881")
         self.assertTrue(listens_on(self.origin.address, "10.77.9.9"))
         self.change("--no-tls", daemon)
-        wait_until(lambda: daemon.output().count("listening for peers address=10.77.9.9:6881") == 2, "it has opened its plain ports")
         self.assertTrue(listens_on(self.origin.address, "10.77.9.9"))
 
     def test_a_certificate_with_only_the_right_name_is_refused(self) -> None:
@@ -163,13 +163,121 @@ class FleetTls(FleetCase):
         with namespaces.inside(self.outsider.namespace), socket.create_connection((self.origin.address, 6881), 15 + PATIENCE) as idle:
             self.assertEqual(idle.recv(1), b"")
 
-    def test_the_file_and_standard_clients(self) -> None:
-        self.assertEqual(tomllib.loads(self.fleet.read_text())["format"], 2)
-        self.assertIn("--no-tls", self.init("--admit", "nas=10.77.0.50", code=USAGE))
+    def test_connections_without_a_handshake_do_not_use_up_the_descriptors(self) -> None:
+        descriptors = 256
+        self.create_torrent()
+        seed = self.keep(Background([tool("prlimit"), f"--nofile={descriptors}", program("shoal"), "seed", "weights.torrent", "weights"],
+                                    host=self.origin, **self.next_options(self.fleet)))
+        seed.wait_for("listening on")
+        with namespaces.inside(self.outsider.namespace):
+            for first_bytes in (b"", b"\x16") * descriptors:
+                self.enterContext(socket.create_connection((self.origin.address, 6881))).sendall(first_bytes)
+
+        def has_accepted_all() -> bool:
+            queues = [line.split()[1] for line in run([tool("ss"), "-Hltn", "sport = 6881"], self.origin).stdout.splitlines()]
+            self.assertLess(len(os.listdir(f"/proc/{seed.process.pid}/fd")), descriptors)
+            return set(queues) == {"0"}
+        wait_until(has_accepted_all, "the seed has accepted all connections")
+        self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer)
+
+    def test_a_file_without_the_setting_means_tls(self) -> None:
+        self.fleet.write_text(self.fleet.read_text().replace("format = 2", "format = 1").replace("tls = true\n", ""))
+        self.seed()
+        self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer)
         self.assertFalse(json.loads(self.init("--no-tls", "--json"))["tls"])
-        self.init("--admit", "nas=10.77.0.50")
-        self.assertIn("--revoke", self.init("--tls", code=USAGE))
-        plain = self.fleet.read_text()
-        for value, message in (("true", "cannot join"), ('"yes"', "true or false")):
-            self.fleet.write_text(plain.replace("format = 1", f"format = 2\ntls = {value}"))
-            self.assertIn(message, self.init("--add-secret", code=USAGE))
+        self.fleet.write_text(self.fleet.read_text().replace("tls = false", 'tls = "no"'))
+        self.assertIn("true or false", self.init("--add-secret", code=USAGE))
+
+    def test_the_tracker_gets_no_token_or_name_in_plain_text(self) -> None:
+        self.start_tracker(self.fleet)
+        with Capture(self.member.namespace) as capture:
+            self.start_daemon(self.origin, self.fleet)
+            daemon = self.start_daemon(self.member, self.fleet, "--dormant-after", "1s", "--log-level", "debug")
+            self.shoal(self.member, "publish", "llm/prod", "weights", "--no-wait", fleet=self.fleet)
+            self.shoal(self.origin, "follow", "llm/prod", fleet=self.fleet)
+            self.wait_for_release(self.origin, 1)
+            run([program("torrentgen"), "create", "weights", "--announce", self.tracker_url.replace("http", "udp")], cwd=self.folder, check=True)
+            self.shoal(self.member, "add", "weights.torrent", "--dir", self.folder)
+            daemon.wait_for("torrent is dormant")
+            self.assertRegex(self.shoal(self.member, "doctor", "weights.torrent", fleet=self.fleet), "tracker udp.*answers in")
+            self.shoal(self.member, "fleet", "status", fleet=self.fleet)
+            daemon.stop()
+        private = [self.token("admin"), derived(self.fleet, "api"), derived(self.fleet, "announce"), "llm/prod", "weights"]
+        self.assertEqual([text for text in private if text.encode() in capture.data], [])
+
+    def test_other_programs_reach_the_tracker_with_or_without_tls(self) -> None:
+        self.start_tracker(self.fleet)
+        old = (self.operator / "tracker-ca.pem").rename(self.folder / "old.pem")
+        self.init("--add-secret")
+        for scheme, authorities in (("http", old), ("https", old), ("https", self.operator / "tracker-ca.pem")):
+            done = run([tool("curl"), "-sSf", "--cacert", authorities, "--oauth2-bearer", self.token("read"),
+                        f"{scheme}://{self.origin.address}:6969/metrics"], self.outsider)
+            self.assertIn("shoal_tracker_swarms", done.stdout, done.stderr)
+        strict = ssl.create_default_context(cafile=old)
+        strict.verify_flags |= ssl.VERIFY_X509_STRICT  # the default from Python 3.13 on
+        with namespaces.inside(self.outsider.namespace), socket.create_connection((self.origin.address, 6969)) as plain:
+            self.assertEqual(strict.wrap_socket(plain, server_hostname=self.origin.address).version(), "TLSv1.3")
+
+    def test_each_failure_at_the_trackers_port_is_explained(self) -> None:
+        def assert_explained(cause: str, fleet: pathlib.Path, code: int) -> None:
+            self.assertIn(cause, self.shoal(self.member, "channel", "list", fleet=fleet, code=code))
+            self.start(self.member, "get", "weights.torrent", "-o", f"got{len(self.programs)}", fleet=fleet).wait_for(cause)
+
+        self.create_torrent()
+        at = (self.origin.address, 6969)
+        make_certificate(self.folder / "pem", self.folder / "key", name="proxy", alt_name=f"IP:{self.origin.address}")
+        with MockServer(MockHandler, at, self.origin, tls=(self.folder / "pem", self.folder / "key")):
+            assert_explained("a proxy that terminates TLS", self.fleet, 4)
+        with self.start_tracker("none"):
+            assert_explained("answers without TLS", self.fleet, 4)
+        old = self.distribute("old")
+        self.init("--add-secret")
+        self.init("--retire-secrets")
+        self.start_tracker(self.fleet)
+        assert_explained("has none of the secrets", old, USAGE)
+
+    def test_a_clock_does_not_matter(self) -> None:
+        self.start_tracker(self.fleet)
+        self.seed()
+        (self.folder / "shift").write_text(str(-50 * 365 * 86400))
+        with unittest.mock.patch.dict(os.environ, LD_PRELOAD=str(program("libshifted_clock.so")), CLOCK_SHIFT=str(self.folder / "shift")):
+            self.assert_gets(self.fleet, "weights.torrent")
+
+    def admit_everyone(self) -> str:
+        """Admits the network of the members too, and makes clients.torrent for the standard clients."""
+        self.init("--admit", "lab=10.77.0.0/16")
+        url = (self.operator / "lab.url").read_text().strip()
+        run([program("torrentgen"), "create", "weights", "--piece-size", "64KiB", "--announce", url, "-o", "clients.torrent"], cwd=self.folder, check=True)
+        return str(url)
+
+    def test_admitted_clients_download_while_members_use_tls(self) -> None:
+        self.admit_everyone()
+        self.start_tracker(self.fleet)
+        self.seed()
+        torrent, content = self.folder / "clients.torrent", self.content.read_bytes()
+        for name, options in (("plain", ()), ("obfuscated", ("--bt-require-crypto=true",))):
+            run(aria2.command(torrent, self.folder / name, "--seed-time=0", *options), self.outsider, check=True)
+            self.assertEqual((self.folder / name / "weights").read_bytes(), content)
+        got = self.folder / "transmission" / "weights"
+        with Background(transmission.command(torrent, got.parent, self.folder / "config"), self.folder / "transmission.log", self.outsider):
+            wait_until(lambda: got.exists() and got.read_bytes() == content, "Transmission has the content")
+        self.assert_gets(self.fleet, "weights.torrent", "--peer", self.peer)
+
+    def test_a_member_dials_an_admitted_client(self) -> None:
+        self.admit_everyone()
+        self.create_torrent()
+        seed = aria2.command("clients.torrent", self.folder, "--check-integrity=true", "--seed-ratio=0", "--listen-port=7000")
+        self.enterContext(Background(seed, self.folder / "aria2.log", self.outsider, cwd=self.folder))
+        wait_until(lambda: ":7000" in run([tool("ss"), "-Hltn"], self.outsider).stdout, "aria2 listens")
+        self.shoal(self.member, "get", "weights.torrent", "--peer", f"{self.outsider.address}:7000", "-o", "got", "--seed-for", "0", fleet=self.fleet)
+        self.assertEqual((self.folder / "got" / "weights").read_bytes(), self.content.read_bytes())
+
+    def test_a_member_at_an_admitted_address_cannot_go_without_tls(self) -> None:
+        self.admit_everyone()
+        plain = self.distribute("plain")
+        plain.write_text(plain.read_text().replace("tls = true", "tls = false"))
+        seed = self.seed()
+        with Capture(self.member.namespace) as capture:
+            self.start(self.member, "get", "weights.torrent", "--peer", self.peer, "-o", "got", fleet=plain)
+            seed.wait_for("it has a fleet file, but does not use TLS")
+        self.assertFalse(capture.shows(self.content.read_bytes()))

@@ -14,7 +14,7 @@ CONTENT = ".local/state/shoal/downloads/llm-prod"
 SIZE = 300_000
 
 
-class Join(unittest.TestCase):
+class JoinCase(unittest.TestCase):
     def start(self, count):
         """Only the origin has shoal."""
         folder = self.enterContext(tempfile.TemporaryDirectory())
@@ -53,6 +53,8 @@ class Join(unittest.TestCase):
         standard = {".config", ".local", ".local/bin", ".local/share", ".local/state", ".cache"}
         self.assertEqual([path for path in paths if path.parts[0] != ".ssh" and str(path) not in standard], [])
 
+
+class Join(JoinCase):
     def test_an_unreachable_host_is_named_and_joins_later(self):
         first, late = self.start(2)
         late.sshd.stop()
@@ -62,7 +64,7 @@ class Join(unittest.TestCase):
         data = self.publish()
         self.assertEqual((first.home / CONTENT / "current/weights").read_bytes(), data)
         self.assertEqual((first.home / FLEET_FILE).stat().st_mode & 0o777, 0o600)
-        self.assertEqual(sorted(os.listdir(first.home / ".config/shoal")), ["daemon.toml", "fleet.toml", "joined"])
+        self.assertEqual(sorted(os.listdir(first.home / ".config/shoal")), ["daemon.toml", "fleet.toml", "hosts", "joined"])
 
         daemon = self.daemon_of(first)
         late.start_sshd()
@@ -101,7 +103,7 @@ class Join(unittest.TestCase):
         wait_until(lambda: not host.processes(), "the daemon ends")
         self.assertFalse((host.home / FLEET_FILE).exists())
         self.assertEqual((host.disk / "content/llm-prod/current/weights").read_bytes(), data)
-        self.shoal("fleet", "leave", "--hosts", "node1", "--delete-content", *place)
+        self.shoal("fleet", "leave", "--hosts", "node1", "--delete-content")
         self.assert_nothing_remains(host)
 
     def test_another_fleet_is_refused_and_a_rotated_secret_is_not(self):
@@ -123,11 +125,11 @@ class Join(unittest.TestCase):
     def test_another_build_replaces_the_program(self):
         host, = self.start(1)
         self.join("node1")
-        old, daemon = (host.home / ".local/bin/shoal").readlink(), self.daemon_of(host)
+        old, daemon = (host.home / ".config/shoal/hosts/node1/shoal").readlink(), self.daemon_of(host)
         program = self.origin.directory / "bin/shoal"
         run(["objcopy", "--remove-section=.comment", program]).check_returncode()
         self.join("node1")
-        self.assertNotEqual((host.home / ".local/bin/shoal").readlink(), old)
+        self.assertNotEqual((host.home / ".config/shoal/hosts/node1/shoal").readlink(), old)
         self.assertNotEqual(self.daemon_of(host), daemon)
         self.shoal("clean", on=host)
         self.assertFalse(host.path(old).exists())

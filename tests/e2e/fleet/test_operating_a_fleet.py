@@ -145,9 +145,12 @@ class Roles(FleetCase):
     def test_doctor_names_a_wrong_file_and_an_open_tracker(self):
         self.assertRegex(self.shoal(self.member, "doctor", fleet=self.host_file), rf"ok +tracker {self.tracker_url} +answers")
         self.shoal(self.member, "doctor", fleet=self.new_fleet("wrong"), code=1)
-        self.assertIn("it does not accept this host's fleet file", self.outputs[-1])
+        self.assertIn("the tracker has none of the secrets in this host's fleet file", self.outputs[-1])
         self.programs[0].stop()
         self.start_tracker("none")
+        self.shoal(self.member, "doctor", fleet=self.host_file, code=1)
+        self.assertIn("answers without TLS", self.outputs[-1])
+        self.host_file.write_text(self.host_file.read_text().replace("tls = true", "tls = false"))
         self.shoal(self.member, "doctor", fleet=self.host_file, code=1)
         self.assertIn("it also answers outsiders", self.outputs[-1])
         self.assert_no_secret_leaked(self.fleet)

@@ -137,8 +137,8 @@ class AsACanary(Outsider):
     def hosts(self, fleet):
         return json.loads(self.shoal(self.origin, "channel", "hosts", "llm/prod", "--json", fleet=fleet))
 
-    def check_closed(self, own_fleet):
-        self.roll_out(self.fleet, own_fleet, lambda: "401 Unauthorized" in self.shoal(self.outsider, "follow", "--json"), 0)
+    def check_closed(self, own_fleet, refusal):
+        self.roll_out(self.fleet, own_fleet, lambda: refusal in self.shoal(self.outsider, "follow", "--json"), 0)
         self.assertEqual([(host["state"], host["current"]) for host in self.hosts(self.fleet)], [("healthy", 2)])
         self.assertEqual(list((self.folder / "stolen").rglob("weights")), [])
         self.assert_no_secret_leaked(self.fleet)
@@ -147,10 +147,10 @@ class AsACanary(Outsider):
         self.roll_out("none", "none", lambda: len(self.hosts("none")) == 2, ROLLED_BACK)
 
     def test_without_a_secret_it_has_no_influence(self):
-        self.check_closed("none")
+        self.check_closed("none", "401 Unauthorized")
 
     def test_with_a_wrong_secret_it_has_no_influence(self):
-        self.check_closed(self.wrong)
+        self.check_closed(self.wrong, "none of the secrets")
 
 
 class AsAPeer(Outsider):

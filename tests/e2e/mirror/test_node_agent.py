@@ -254,7 +254,7 @@ class NewNode(AgentCase):
         self.assertIn("in a zone zone=eu-1a", daemon.output())
         self.assertNotIn("restarting", daemon.output())
         self.assertIn("not the name of a zone", self.shoal(self.member, *command, "--check-config", code=2))
-        self.shoal(self.member, *command, "--check-config", "--rack=named")
+        self.shoal(self.member, *command, "--check-config", "--zone=named")
 
     def test_the_trackers_name_stays_in_the_pods_hosts_file(self) -> None:
         endpoints: list[Any] = []
@@ -318,7 +318,7 @@ class Platform(MirrorFleet):
     def test_the_variables_of_services_are_no_options(self) -> None:
         self.environment = {name: "tcp://10.96.0.5:80" for name in ("SHOAL_PORT", "SHOAL_PUSH_PORT", "SHOAL_RPC_PORT", "SHOAL_DAEMON_NO_RPC_PORT")}
         self.shoal(self.member, "daemon", "--check-config")
-        self.environment["SHOAL_PORT"] = "70000"
+        self.environment["SHOAL_PUSH_PORT"] = "70000"
         self.assertIn("70000", self.shoal(self.member, "push", "fleet", "--to", "/tmp", "--hosts", "a", code=2))
 
     def test_doctor_checks_the_daemons_directory_instead_of_a_read_only_one(self) -> None:

@@ -83,10 +83,10 @@ class ByName(ZoneCase):
         route.tracker_options = ["--site", "hall-1=10.1.1.0/24,10.1.2.0/24", "--site", "hall-2=10.1.3.0/24"]
         self.assertEqual(self.zones_of_daemons(route), {"hall-1", "hall-2", "10.1.4.0/24"})
 
-    def test_the_option_and_the_variable_for_a_rack_count_more_than_a_site_and_slurm(self):
-        route = Channel(self.zones, SIZE, lambda host: ["--rack", "option"] if host.name == "node1" else [])
+    def test_the_option_and_the_variable_for_a_zone_count_more_than_a_site_and_slurm(self):
+        route = Channel(self.zones, SIZE, lambda host: ["--zone", "option"] if host.name == "node1" else [])
         route.tracker_options = ["--site", "hall-1=10.1.0.0/16"]
-        route.environment |= {"SHOAL_DAEMON_RACK": "variable", "SLURM_TOPOLOGY_ADDR": "leaf.node", "SLURM_TOPOLOGY_ADDR_PATTERN": "switch.node"}
+        route.environment |= {"SHOAL_DAEMON_ZONE": "variable", "SLURM_TOPOLOGY_ADDR": "leaf.node", "SLURM_TOPOLOGY_ADDR_PATTERN": "switch.node"}
         self.assertEqual(self.zones_of_daemons(route), {"option", "variable"})
 
     def test_the_topology_of_slurm(self):

@@ -134,7 +134,7 @@ class Failures(LauncherCase):
     def test_hosts_that_hang_or_stall_time_out(self):
         # This also stops the connection between a tunnel and the host's session.
         self.other.run([tool("nft"), "add table inet t; add chain inet t in { type filter hook input priority 0; policy drop; }"], check=True)
-        self.launcher(hanging="sleep 1000", silent="echo '@shoal {\"type\":\"hello\"}'; trap '' TERM; sleep 1000",
+        self.launcher(hanging="sleep 1000", silent="echo '@shoal {\"type\":\"hello\",\"zone\":\"\"}'; trap '' TERM; sleep 1000",
                       stalled=f'exec {tool("ip")} netns exec {self.other.namespace} sh -c "$2"')
         result = self.push("hanging,silent,stalled,good", "--json", "--timeout", SHORT, "--connect-timeout", SHORT, code=4)
         messages = by_host(result, "host_failed", "message")

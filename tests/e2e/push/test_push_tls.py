@@ -1,4 +1,4 @@
-"""When `shoal push` uses TLS, and what someone on the network path then sees."""
+"""What someone on the network path sees of `shoal push`."""
 
 import pathlib
 import re
@@ -13,7 +13,6 @@ from shoal_testing.processes import run
 from shoal_testing.tools import program, tool
 
 TLS_RECORD = b"\x17\x03\x03"
-WITHOUT_TLS = """sh -c "$2" | sed -u 's/"supports_tls":true,//'; exit"""
 
 
 class Tls(LauncherCase):
@@ -23,12 +22,6 @@ class Tls(LauncherCase):
         super().setUp()
         self.far = f'exec {tool("ip")} netns exec {self.other.namespace} sh -c "$2"'
         self.launcher(far=self.far)
-
-    def after_delivery_to(self, host: str) -> str:
-        return f"until [ -e {self.out(host)}/model ]; do sleep 0.05; done; "
-
-    def make_public(self, namespace: str) -> None:
-        run([tool("ip"), "-n", namespace, "address", "add", "11.0.0.1/32", "dev", "lo"]).check_returncode()
 
     def captured_push(self, hosts: str, *options: str, encrypted: bool = True) -> subprocess.CompletedProcess[str]:
         with Capture(self.other.namespace) as capture:
@@ -45,17 +38,17 @@ class Tls(LauncherCase):
         self.assertEqual(seen, dict.fromkeys(seen, not encrypted))
         return result
 
-    def test_private_addresses_get_plain_connections(self) -> None:
-        self.captured_push("far", encrypted=False)
+    def test_it_is_the_default(self) -> None:
+        self.captured_push("far")
 
     def test_tls_uses_the_chosen_port(self) -> None:
         result = self.captured_push("far,near", "--tls", "--port", "7000")
         self.assertEqual(by_host(result, "host_ready", "address")["far"], f"{self.other.address}:7000")
 
-    def test_required_encryption_is_tls_also_for_stripes(self) -> None:
+    def test_also_for_stripes(self) -> None:
         random_file(self.source / "large.bin", 8 * MIB, seed=3)
         ports = ExtraPorts(self, 2, self.origin)
-        self.captured_push("far", "--encryption", "required", "--limit-up", "5MB/s", *ports.options)
+        self.captured_push("far", "--limit-up", "5MB/s", *ports.options)
         self.assertGreater(min(ports.sent()), MIB)
 
     def test_a_rebuilt_libtorrent_works_without_the_tuning(self) -> None:
@@ -68,30 +61,8 @@ class Tls(LauncherCase):
             self.captured_push(host, "--tls")
             self.assertEqual("another build of libtorrent" in log.read_text(), directory == self.folder)
 
-    def test_a_public_origin_turns_it_on(self) -> None:
-        self.make_public(self.origin.namespace)
-        self.captured_push("far", "--listen", f"{self.origin.address}:7000")
-
     def test_no_tls_turns_it_off(self) -> None:
-        self.make_public(self.other.namespace)
         self.captured_push("far", "--no-tls", encrypted=False)
-
-    def test_a_public_host_that_answers_late_gets_it(self) -> None:
-        self.make_public(self.other.namespace)
-        self.launcher(far=self.after_delivery_to("near") + self.far)
-        self.captured_push("near,far")
-
-    def test_an_old_host_gets_obfuscation_and_the_others_tls(self) -> None:
-        self.launcher(far=self.far, old=self.after_delivery_to("far") + WITHOUT_TLS)
-        result = self.captured_push("far,old", "--encryption", "required")
-        self.assertRegex(result.stdout, "old: shoal is too old for TLS.*RC4")
-
-    def test_the_explicit_option_never_falls_back(self) -> None:
-        self.launcher(old=WITHOUT_TLS)
-        result = self.push("near,old", "--tls", "--json", code=1)
-        self.assertIn("too old for --tls", by_host(result, "host_failed", "message")["old"])
-        self.assertFalse(self.out("old").exists())
-        self.assert_delivered(self.out("near"))
 
     def test_resuming_and_updates_do_not_depend_on_the_credentials(self) -> None:
         def downloaded(option: str) -> int:

@@ -1,6 +1,5 @@
 """`shoal push` of a file on nginx, which is set up as real download servers are."""
 
-import hashlib
 import os
 import signal
 import unittest
@@ -91,18 +90,6 @@ class FromNginx(RemoteCase):
         self.source = nginx.url + "/data.tar?Expires=2&Signature=new"
         self.assert_delivers("a")
         self.assertLess(sum(size for _, size, target in nginx.requests() if target.endswith("new")), 9 * MIB)
-
-    def test_a_download_that_is_stored_under_its_whole_link_is_found(self) -> None:
-        """Version 0.3.0 stored it so."""
-        nginx = self.serve("")
-        unsigned, self.source = self.source, self.source + "?Signature=1"
-        self.assert_delivers("a")
-        entry, = self.cache.iterdir()
-        current, former = (hashlib.sha256(url.encode()).hexdigest() for url in (unsigned, nginx.url + "/data.tar?Signature=1"))
-        self.assertIn(current.encode(), state := (entry / "state").read_bytes())
-        (entry / "state").write_bytes(state.replace(current.encode(), former.encode()))
-        entry.rename(self.cache / f"shoal-download-{former[:32]}")
-        self.assertIn("nothing to download", self.push("b").stdout)
 
     def test_a_password_goes_only_to_its_server(self) -> None:
         (self.folder / "users").write_text("ops:{PLAIN}s3cret@\n")

@@ -19,7 +19,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 from cache_fixtures import interrupted_download, mirror_answers, mirror_cache, push_hashes, push_mounts, unfinished_hashes
 from content_fixtures import tree_manifest, verified_attribute
 from host_fixtures import joined_host, unfollowed_channel
-from publisher_fixtures import interrupted_rollback, release_sample, served_snapshot, unsent_release, watched_mounts
+from publisher_fixtures import release_sample, served_snapshot, unsent_release, watched_mounts
 from released_push import MODEL, add_host, interrupt_push, push, start_push, write_source
 from released_support import (ADMIN, ANNOUNCE, CHANNEL, HASHED_SIZE, LOCAL, MADE_AT, MAKING_SECONDS, NOISE, PIECE, PIECES, PIECES_DONE, RELEASED, ROOT,
                               TOKEN, TRACKER_PORT, TREE, Sandbox, announce, api, content, events, fetch, rpc, torrents, write)
@@ -243,7 +243,7 @@ KINDS = {"tracker": (tracker_database, "shoal-tracker", MADE_AT), "redis": (redi
          "each": (each_record, "torrentgen", None), "chunks": (chunk_index, "torrentgen", None), "fleet": (fleet_files, "shoal", MADE_AT),
          "tlsfleet": (tls_fleet_file, "shoal", None),
          "hashes": (source_hashes, "shoal", None), "push": (interrupted_push, "shoal", None), "update": (interrupted_update, "shoal", None),
-         "mounts": (watched_mounts, "shoal", MADE_AT), "snapshot": (served_snapshot, "shoal", MADE_AT), "rollback": (interrupted_rollback, "shoal", MADE_AT),
+         "mounts": (watched_mounts, "shoal", MADE_AT), "snapshot": (served_snapshot, "shoal", MADE_AT),
          "remote": (interrupted_download, "shoal", None), "pushhashes": (push_hashes, "shoal", None), "mirror": (mirror_cache, "shoal", None),
          "tree": (tree_manifest, "shoal", None), "verified": (verified_attribute, "shoal", None),
          "pushmounts": (push_mounts, "shoal", None), "journal": (interrupted_update, "shoal", None), "answers": (mirror_answers, "shoal", None),

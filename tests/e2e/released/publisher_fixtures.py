@@ -1,18 +1,17 @@
-"""Fixtures of what `shoal publish` and `shoal rollback` keep on the publisher's machine. make_fixtures.py calls these functions."""
+"""Fixtures of what `shoal publish` keeps on the publisher's machine. make_fixtures.py calls these functions."""
 
-import itertools
 import pathlib
 import random
 import signal
 
 from released_support import CHANNEL, LOCAL, PIECE, ROOT, Sandbox, content, write
 from shoal_testing.processes import Background, run
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import tool
 
 CLIPS = {name: content(name, PIECE) for name in ("a", "b", "c")}
 # These are on a file system of their own, which is mounted below the watched directory.
 CLIPS_ON_DISK = {"disk/d": content("d", PIECE)}
-MOUNTS, ROLLBACK_NOTE = (ROOT / f"fleet/operator/camera-latest.channel.{ending}" for ending in ("mounts", "back"))
+MOUNTS = ROOT / "fleet/operator/camera-latest.channel.mounts"
 
 
 def mount_disk(box: Sandbox) -> pathlib.Path:
@@ -57,22 +56,6 @@ def served_snapshot(box: Sandbox, _: str) -> list[str]:
     assert [(snapshot / "served").exists() for snapshot in snapshots()] == [True], watcher.output()
     return ["fleet", "tracker.db*", "state", ".shoal-snapshot-*"]
 
-
-def interrupted_rollback(box: Sandbox, _: str) -> list[str]:
-    """Kills a rollback from release 3 at the first step at which the tracker has release 2."""
-    tracker = box.new_fleet()
-    for number in (1, 2, 3):
-        box.publish_in_fleet(write("origin/today", content(f"release {number}", PIECE)))
-    libraries = f"{box.environment['LD_PRELOAD']} {program('libcrash_point.so')}"
-    for step in itertools.count(1):
-        killed = box.run("shoal", "rollback", CHANNEL, code=None, environment={"LD_PRELOAD": libraries, "CRASH_UNDER": str(ROOT), "CRASH_AT": str(step)})
-        assert killed.returncode == -signal.SIGKILL, f"the rollback was not killed: {killed.stdout}{killed.stderr}"
-        if box.json("shoal", "channel", "latest", CHANNEL)["release"] == 2:
-            break
-        for unfinished in ROOT.glob("fleet/operator/*.tmp"):
-            unfinished.unlink()
-    assert ROLLBACK_NOTE.exists() and tracker.stop() == 0, tracker.output()
-    return ["fleet", "tracker.db*"]
 
 
 def unsent_release(box: Sandbox, _: str) -> list[str]:

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""record_interface.py BUILDS COMMIT: records what the programs in BUILDS/COMMIT add to the lists of earlier releases. See README.md."""
+"""record_interface.py BUILDS COMMIT: replaces the lists with those of the programs in BUILDS/COMMIT. See README.md."""
 
 import pathlib
 import sys
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / "support")]
 
-from released_interface import PROGRAMS, command_line, outputs, recorded, takes_setting
+from released_interface import PROGRAMS, command_line, outputs, takes_setting
 from released_support import ANNOUNCE, RELEASED, Sandbox
 
 # A key is recorded with the first of these that it accepts.
@@ -27,9 +27,7 @@ def settings(box):
             found.add(f"{command} | {setting}")
         else:
             print(f"no value found for {line}", file=sys.stderr)
-    # The table of an alias such as `ls` is ignored as a whole, so it seems to accept every key.
-    ignored = {command for command in {fact.split(" | ")[0] for fact in found} if takes_setting(box, command, "no-such-key = true")}
-    return {fact for fact in found if fact.split(" | ")[0] not in ignored}
+    return found
 
 
 def record(builds, commit):
@@ -41,11 +39,9 @@ def record(builds, commit):
     for fact in sorted(set.union(*runs) - set.intersection(*runs)):
         print(f"left out, because it is not in every run: {fact}", file=sys.stderr)
     for part, facts in (("options", observe(command_line)), ("settings", observe(settings)), ("outputs", set.intersection(*runs))):
-        path = RELEASED / f"{part}-{commit}.txt"
-        path.unlink(missing_ok=True)
         # A line with a type implies the line with the path alone.
-        facts -= {fact.rpartition(" is ")[0] for fact in facts} | recorded(part)
-        path.write_text("".join(f"{fact}\n" for fact in sorted(facts)))
+        facts -= {fact.rpartition(" is ")[0] for fact in facts}
+        (RELEASED / f"{part}.txt").write_text("".join(f"{fact}\n" for fact in sorted(facts)))
 
 
 if __name__ == "__main__":

@@ -31,8 +31,8 @@ KINDS = {dict: "object", list: "array", str: "string", bytes: "string", bool: "b
 
 
 def recorded(part):
-    """The facts of all releases."""
-    return {line for path in RELEASED.glob(f"{part}-*.txt") for line in path.read_text().splitlines()}
+    """The facts of the last release, without those whose removal the changelog explains."""
+    return set((RELEASED / f"{part}.txt").read_text().splitlines())
 
 
 def shape(value, path=""):
@@ -59,11 +59,7 @@ def commands(box, words):
 def takes_setting(box, command, setting):
     program, *words = command.split()
     write("key.toml", "".join([*(f"[{word}]\n" for word in words), setting, "\n"]).encode())
-    if box.run(program, "--config", "key.toml", *words, "--help", code=None).returncode != 0:
-        return False
-    # An unknown key is only a warning, which --help does not print. These commands read the whole file and do nothing.
-    idle = {"shoal": ("channel", "show", "missing"), "shoal-tracker": ("--check-config",), "torrentgen": ("magnet", "missing.torrent")}
-    return "there is no option" not in box.run(program, "--config", "key.toml", *idle[program], code=None).stderr
+    return box.run(program, "--config", "key.toml", *words, "--help", code=None).returncode == 0
 
 
 def command_line(box):
@@ -228,8 +224,6 @@ class Observer:
         write("token", TOKEN.encode()).chmod(0o600)
         for name in ("root", "camera"):
             self.document("shoal", "key", "new", name)
-        if not (ROOT / "root.key").exists():
-            return  # a release without channels
 
         def channel(action, *words):
             self.document("shoal", "channel", action, CHANNEL, *words, title=f"shoal channel {action}")
@@ -261,8 +255,6 @@ class Observer:
 
     def mirror(self) -> None:
         box = self.box
-        if "--mirror-listen" not in box.run("shoal", "daemon", "--help-all", code=None).stdout:
-            return  # a release without the mirror
         start_hub(box, REMOTE_MODEL)
         start_mirror(box)
         self.document("shoal", "mirror", "preheat", REMOTE_SOURCE, title="shoal mirror preheat")
@@ -283,8 +275,6 @@ class Observer:
 
     def pushes(self):
         box = self.box
-        if "--hosts" not in box.run("shoal", "push", "--help", code=None).stdout:
-            return  # a release without push
         add_host(box, "a")
         write(add_host(box, "broken"), b"not a directory")
         write_source(MODEL)

@@ -7,7 +7,7 @@ import struct
 from content_fixtures import EMPTY_DIRECTORY, LINKS, SINGLE_FILE, VERIFIED, write_tree
 from released_push import add_host, by_host, push, write_source
 from released_support import ROOT, content, read, write
-from test_stored_formats import FOURTH_RELEASE, FixtureCase, get, replace_in, seed, unpacked
+from test_stored_formats import FOURTH_RELEASE, SEVENTH_RELEASE, FixtureCase, get, replace_in, seed, unpacked
 
 
 class TreeEntries(FixtureCase):
@@ -49,8 +49,8 @@ class VerifiedAttribute(FixtureCase):
         return by_host(push(box, "a", "--dry-run"), "outcome")["a"]
 
     def test_verified_file_is_not_hashed_again(self):
-        self.for_each("verified", lambda box: self.assertEqual(self.predicted_outcome(box), "unchanged"), FOURTH_RELEASE)
+        self.for_each("verified", lambda box: self.assertEqual(self.predicted_outcome(box), "unchanged"), SEVENTH_RELEASE)
 
     def test_newer_attribute_is_ignored(self):
-        with unpacked(f"verified-{FOURTH_RELEASE}") as box:
+        with unpacked(f"verified-{SEVENTH_RELEASE}") as box:
             self.assertEqual(self.predicted_outcome(box, f"{VERIFIED}.2"), "replaced")

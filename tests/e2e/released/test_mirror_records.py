@@ -8,9 +8,8 @@ import sqlite3
 from cache_fixtures import BLOBS, MIB, pull, start_hub, start_mirror
 from released_support import ROOT, read, write
 from shoal_testing.hub import Fault
-from test_stored_formats import FOURTH_RELEASE, FixtureCase, unpacked
+from test_stored_formats import SEVENTH_RELEASE, FixtureCase, unpacked
 
-FIRST_ANSWERS = "93986b3"
 
 
 def restamp_blob(**changes):
@@ -49,10 +48,10 @@ class Blobs(FixtureCase):
             self.assertEqual((pull(box, "cached").read(), hub.body_bytes), (BLOBS["cached"], 0))
             # The other directories hold downloads that the kill interrupted.
             self.assertEqual(list(ROOT.glob("state/mirror/shoal-blob-*")), [directory])
-        self.for_each("mirror", check, FOURTH_RELEASE)
+        self.for_each("mirror", check, SEVENTH_RELEASE)
 
     def test_a_newer_blob_is_deleted_and_downloaded_again(self):
-        with unpacked(f"mirror-{FOURTH_RELEASE}") as box:
+        with unpacked(f"mirror-{SEVENTH_RELEASE}") as box:
             directory = restamp_blob(format=2)
             hub = start(box)
             self.assertEqual((pull(box, "cached").read(), hub.body_bytes, directory.exists()), (BLOBS["cached"], len(BLOBS["cached"]), False))
@@ -64,10 +63,10 @@ class Answers(FixtureCase):
             restamp_blob()
             start(box).faults.append(Fault(status=503, times=None))
             self.assertEqual(pull(box, "cached").read(), BLOBS["cached"])
-        self.for_each("answers", check, FIRST_ANSWERS)
+        self.for_each("answers", check, SEVENTH_RELEASE)
 
     def test_a_newer_database_is_replaced(self):
-        with unpacked(f"answers-{FIRST_ANSWERS}") as box:
+        with unpacked(f"answers-{SEVENTH_RELEASE}") as box:
             restamp_blob()
             with contextlib.closing(sqlite3.connect(ROOT / "state/mirror/shoal-answers.db")) as database:
                 database.execute("PRAGMA user_version = 2")
@@ -84,10 +83,10 @@ class SentPrefixes(FixtureCase):
             self.assertEqual((resumes(box, "right"), resumes(box, "wrong")), (True, False))
             self.assertEqual(pull(box, "wrong", MIB).status, 416)
             self.assertTrue(pull(box, "wrong").read() == BLOBS["wrong"])
-        self.for_each("mirror", check, FOURTH_RELEASE)
+        self.for_each("mirror", check, SEVENTH_RELEASE)
 
     def test_a_newer_directory_is_ignored(self):
-        with unpacked(f"mirror-{FOURTH_RELEASE}") as box:
+        with unpacked(f"mirror-{SEVENTH_RELEASE}") as box:
             (ROOT / "state/mirror-prefixes").rename(ROOT / "state/mirror-prefixes-2")
             start(box)
             self.assertTrue(resumes(box, "wrong"))

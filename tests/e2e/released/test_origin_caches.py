@@ -9,11 +9,10 @@ from cache_fixtures import HASHED_MODEL, MIB, REMOTE_MODEL, REMOTE_SOURCE, start
 from released_push import PUSH_PIECE, add_host, by_host, push, write_source
 from released_support import HASHED_SIZE, PIECE, ROOT, content, read, write
 from test_push_records import FIRST_JOURNAL
-from test_stored_formats import FOURTH_RELEASE, FixtureCase, replace_in, unpacked
+from test_stored_formats import SEVENTH_RELEASE, FixtureCase, replace_in, unpacked
 
 CBOR_INTEGER = rb"(?:[\x00-\x17]|\x18.|\x19.{2}|\x1a.{4}|\x1b.{8})"
 
-FIRST_CHECKPOINT = "7e0144d"
 RANGE_PROBE = 1  # the byte of a large file that shows whether the hub supports ranges
 
 
@@ -39,10 +38,10 @@ class InterruptedDownload(FixtureCase):
         def check(box):
             self.restore_inodes()
             self.assertEqual(self.bytes_from_the_hub(box), len(REMOTE_MODEL["weights"]) - MIB + RANGE_PROBE)
-        self.for_each("remote", check, FOURTH_RELEASE)
+        self.for_each("remote", check, SEVENTH_RELEASE)
 
     def test_newer_state_is_ignored(self):
-        with unpacked(f"remote-{FOURTH_RELEASE}") as box:
+        with unpacked(f"remote-{SEVENTH_RELEASE}") as box:
             replace_in(self.restore_inodes(), b"format\x01", b"format\x02")
             self.assertEqual(self.bytes_from_the_hub(box), sum(map(len, REMOTE_MODEL.values())) + RANGE_PROBE)
 
@@ -85,13 +84,13 @@ class PushHashes(FixtureCase):
         return by_host(push(box, "a", "--dry-run"), "outcome")["a"]
 
     def test_unchanged_file_is_not_hashed_again(self):
-        self.for_each("pushhashes", lambda box: self.assertEqual(self.predicted_outcome(box), "unchanged"), FOURTH_RELEASE)
+        self.for_each("pushhashes", lambda box: self.assertEqual(self.predicted_outcome(box), "unchanged"), SEVENTH_RELEASE)
 
     def test_changed_file_is_hashed_again(self):
-        self.for_each("pushhashes", lambda box: self.assertEqual(self.predicted_outcome(box, restamp=False), "replaced"), FOURTH_RELEASE)
+        self.for_each("pushhashes", lambda box: self.assertEqual(self.predicted_outcome(box, restamp=False), "replaced"), SEVENTH_RELEASE)
 
     def test_newer_record_is_ignored(self):
-        with unpacked(f"pushhashes-{FOURTH_RELEASE}") as box:
+        with unpacked(f"pushhashes-{SEVENTH_RELEASE}") as box:
             self.assertEqual(self.predicted_outcome(box, title=b"shoal hashes 2"), "replaced")
 
 
@@ -113,8 +112,8 @@ class UnfinishedHashes(FixtureCase):
         return any(hashlib.sha1(HASHED_MODEL["weights"][at:at + PIECE]).digest() in torrent for at in range(0, HASHED_SIZE, PIECE))
 
     def test_only_the_rest_is_hashed(self):
-        self.for_each("unfinished", lambda box: self.assertTrue(self.uses_recorded_hash(box)), FIRST_CHECKPOINT)
+        self.for_each("unfinished", lambda box: self.assertTrue(self.uses_recorded_hash(box)), SEVENTH_RELEASE)
 
     def test_newer_checkpoint_is_ignored(self):
-        with unpacked(f"unfinished-{FIRST_CHECKPOINT}") as box:
+        with unpacked(f"unfinished-{SEVENTH_RELEASE}") as box:
             self.assertFalse(self.uses_recorded_hash(box, title=b"shoal unfinished hashes 2"))

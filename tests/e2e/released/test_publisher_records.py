@@ -105,14 +105,3 @@ class UnsentRelease(FixtureCase):
             start_tracker(box)
             self.assertIn("to release 2 from 4", box.run("shoal", "rollback", CHANNEL).stdout)
         self.for_each("unsent", check, "460248e")
-
-
-class InterruptedRollback(FixtureCase):
-    def release_after_a_rollback(self, box):
-        start_tracker(box)
-        self.assertEqual(latest(box), 2)
-        box.run("shoal", "rollback", CHANNEL)
-        return latest(box)
-
-    def test_repeating_it_goes_no_further_back(self):
-        self.for_each("rollback", lambda box: self.assertEqual(self.release_after_a_rollback(box), 2), FOURTH_RELEASE)

@@ -31,7 +31,7 @@ WANTED = {name: data for name, data in TREE.items() if name != "b/unwanted"}
 
 @contextlib.contextmanager
 def unpacked(fixture):
-    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "rollback", "unsent", "sample")
+    expires = fixture.split("-")[0] in ("tracker", "redis", "channel", "fleet", "mounts", "snapshot", "unsent", "sample")
     with Sandbox(now=MADE_AT + MAKING_SECONDS if expires else None) as box:
         run([tool("tar"), "--extract", "--file", RELEASED / f"{fixture}.tar.gz"], cwd=ROOT, check=True)
         yield box
@@ -287,15 +287,14 @@ class InterruptedGet(FixtureCase):
         self.for_each("get", lambda box: self.assertEqual(self.resumed_pieces(box), [PIECES_DONE]))
 
     def test_resume_record_is_read(self):
-        def check(box, name):
-            self.complete_unnoticed(name)
-            self.assertEqual(self.resumed_pieces(box), [PIECES_DONE])
-        self.for_each("get", lambda box: check(box, "model"))
-        self.for_each("get", lambda box: check(box, "lost in a power cut"))  # the record is from another boot
+        for name in ("model", "lost in a power cut"):  # the record is from another boot
+            with self.subTest(name), unpacked(f"get-{SEVENTH_RELEASE}") as box:
+                self.complete_unnoticed(name)
+                self.assertEqual(self.resumed_pieces(box), [PIECES_DONE])
 
     def test_newer_resume_record_is_ignored(self):
-        with unpacked(f"get-{SECOND_RELEASE}") as box:
-            replace_in(self.complete_unnoticed(), b"shoal resume 1\n", b"shoal resume 3\n")
+        with unpacked(f"get-{SEVENTH_RELEASE}") as box:
+            replace_in(self.complete_unnoticed(), b"shoal resume 2\n", b"shoal resume 3\n")
             self.assertEqual(self.resumed_pieces(box), [PIECES])
 
 
@@ -401,7 +400,7 @@ class FleetFile(FixtureCase):
         def check(box):
             before = tomllib.loads(read("fleet/fleet.toml").decode())
             box.run("shoal", "init", "-o", "fleet", "--retire-secrets")
-            self.assertEqual(tomllib.loads(read("fleet/fleet.toml").decode()), {**before, "secrets": before["secrets"][1:]})
+            self.assertEqual(tomllib.loads(read("fleet/fleet.toml").decode()), {**before, "secrets": before["secrets"][1:], "format": 2, "tls": True})
         self.for_each("fleet", check, THIRD_RELEASE)
 
     def test_rewriting_keeps_tls(self):
@@ -414,7 +413,7 @@ class FleetFile(FixtureCase):
 
     def test_newer_file_is_refused(self):
         with unpacked(f"fleet-{THIRD_RELEASE}") as box:
-            replace_in("fleet/fleet.toml", b"format = 1\n", b"format = 3\n")
+            replace_in("fleet/fleet.toml", b"format = 1\n", b"format = 4\n")
             before = read("fleet")
             for words in (("shoal", "init", "-o", "fleet", "--add-secret"), ("shoal-tracker", "--listen", "127.0.0.1:0", "--db", ":memory:")):
                 self.assertIn("upgrade shoal", box.run(*words, code=2, environment=FLEET).stderr)
@@ -439,13 +438,13 @@ class SourceHashes(FixtureCase):
         return bdecode(box.publish_in_fleet(clip.parent))["info"] == bdecode(read("published.torrent"))["info"]
 
     def test_unchanged_file_is_not_hashed_again(self):
-        self.for_each("hashes", lambda box: self.assertTrue(self.publishes_recorded_hashes(box)), THIRD_RELEASE)
+        self.for_each("hashes", lambda box: self.assertTrue(self.publishes_recorded_hashes(box)), SEVENTH_RELEASE)
 
     def test_changed_file_is_hashed_again(self):
-        self.for_each("hashes", lambda box: self.assertFalse(self.publishes_recorded_hashes(box, restamp=False)), THIRD_RELEASE)
+        self.for_each("hashes", lambda box: self.assertFalse(self.publishes_recorded_hashes(box, restamp=False)), SEVENTH_RELEASE)
 
     def test_newer_record_is_ignored(self):
-        with unpacked(f"hashes-{THIRD_RELEASE}") as box:
+        with unpacked(f"hashes-{SEVENTH_RELEASE}") as box:
             self.assertFalse(self.publishes_recorded_hashes(box, title=b"shoal hashes 2"))
 
 

@@ -171,7 +171,7 @@ class Create(TorrentgenCase):
         for arguments in (("create", "f", "--config", config), ("--config", config, "create", "f")):
             self.run_it(*arguments, "--force")
             self.assertEqual(json.loads(self.run_it("show", "f.torrent", "--json").stdout)["piece_size"], 1 << 20)
-        self.run_it("create", "f", "--force", "--config", config, env={**os.environ, "SHOAL_PIECE_SIZE": "2MiB"})
+        self.run_it("create", "f", "--force", "--config", config, env={**os.environ, "SHOAL_TORRENTGEN_CREATE_PIECE_SIZE": "2MiB"})
         shown = json.loads(self.run_it("show", "f.torrent", "--json").stdout)
         self.assertEqual((shown["piece_size"], shown["comment"]), (2 << 20, "from the file"))
 
@@ -283,7 +283,7 @@ class CreateMore(TorrentgenCase):
 
     def test_lint_warns(self):
         self.write("tree/a:b", b"1")
-        err = self.err("create", "tree", "--private", "--node", "router:1")
+        err = self.err("create", "tree", "--private", "--dht-node", "router:1")
         for text in ("private, so clients will ignore its DHT nodes", "clients cannot find peers", "'a:b' contains ':'"):
             self.assertIn(text, err)
         self.assertIn("Windows does not allow", self.out("show", "tree.torrent"))

@@ -160,7 +160,7 @@ class Lists(ProgramTest):
         config = self.write("t.toml", 'interval = "7m"\nmax-interval = "8m"\n[]\n'.replace("[]\n", ""))
         tracker = self.enterContext(Tracker("--config", config))
         self.assertGreaterEqual(tracker.announce(1)["interval"], 420)
-        tracker = self.enterContext(Tracker("--config", config, environment={"SHOAL_INTERVAL": "100s"}))
+        tracker = self.enterContext(Tracker("--config", config, environment={"SHOAL_TRACKER_INTERVAL": "100s"}))
         self.assertTrue(100 <= tracker.announce(1)["interval"] <= 120)
 
 

@@ -38,7 +38,7 @@ class Status(ProgramTest):
         self.assertEqual(status, 201)
         self.assertEqual(made, {"info_hashes": [HASH.hex()], "name": "model.bin", "size": 1000})
         status, torrent = self.call("GET", "/api/v1/torrents/" + HASH.hex())
-        self.assertEqual((torrent["name"], torrent["size"], torrent["size_known"]), ("model.bin", 1000, True))
+        self.assertEqual((torrent["name"], torrent["size"], torrent["registered"]), ("model.bin", 1000, True))
         self.assertEqual(self.call("DELETE", "/api/v1/torrents/" + HASH.hex(), token="no")[0], 401)
         self.assertEqual(self.call("DELETE", "/api/v1/torrents/" + HASH.hex(), scheme="bearer")[0], 200)
         self.assertEqual(self.call("DELETE", "/api/v1/torrents/" + HASH.hex())[0], 404)
@@ -112,7 +112,7 @@ class Status(ProgramTest):
         self.tracker.announce(1, left=500)
         self.tracker.announce(2, left=1000)
         torrent, = self.call("GET", "/api/v1/torrents")[1]["torrents"]
-        self.assertEqual((torrent["name"], torrent["size"], torrent["size_known"]), (None, 1000, False))
+        self.assertEqual((torrent["name"], torrent["size"], torrent["registered"]), (None, 1000, False))
         self.assertEqual(torrent["percent"]["mean"], 25)
         self.tracker.announce(3, info_hash=b"z" * 20, left=None)
         torrent, = [t for t in self.call("GET", "/api/v1/torrents")[1]["torrents"] if t["info_hash"] == "7a" * 20]
@@ -293,7 +293,6 @@ class Status(ProgramTest):
         self.assertEqual(values['shoal_tracker_peers{state="seed"}'], "1")
         self.assertEqual(values['shoal_tracker_peers{state="leecher"}'], "1")
         self.assertEqual(values['shoal_tracker_announces_total{protocol="http"}'], "2")
-        self.assertEqual(values['shoal_tracker_failures_total{protocol="http"}'], "1")
         self.assertEqual(values['shoal_tracker_failures_by_reason_total{protocol="http",reason="info_hash is missing"}'], "1")
         self.assertEqual(values["shoal_tracker_swarms"], "1")
         self.call("POST", "/api/v1/torrents", MANIFEST)

@@ -6,6 +6,7 @@ Each host also has a second user, who has only an account there.
 import contextlib
 import sys
 
+from fleet_support import derived
 from shoal_testing.capture import Capture
 from shoal_testing.processes import Background, run
 from shoal_testing.sshd import DISK, TMPDIR
@@ -86,3 +87,11 @@ class Outsiders:
             where, capture = self._captures.popitem()
             for name in names:
                 require(not capture.shows(self._testbed.files(name)[content.WEIGHTS]), CLOSED, f"{name} can be read on {where}")
+            for what, text in self._private_texts().items():
+                require(text.encode() not in capture.data, CLOSED, f"{what} can be read on {where}")
+
+    def _private_texts(self):
+        fleet_file = self._testbed.fleet_file
+        texts = {f"the {purpose} key": derived(fleet_file, purpose)[:32] for purpose in ("api", "announce")}
+        texts |= {"the operator's token": (self._testbed.operator / "admin.token").read_text().strip(), "the channel's name": NAME}
+        return texts if self._testbed.hub.repositories else texts | {"a file's name": "vocabulary"}

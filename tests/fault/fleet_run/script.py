@@ -39,7 +39,7 @@ class Configuration:
     hosts: int = 2  # at the start
     zones: int = 1
     cards: int = 1  # the second is faster, and joins all zones
-    security: str = "closed"  # or "open" or "tls"
+    security: str = "tls"  # or "open", or "closed" for a fleet without TLS
     threads: int = 1  # of all machines but node1, so that stripes and ordinary connections transfer side by side
     kib: int = 256  # the size of each content
     mbit: int = 100  # the rate of each first card

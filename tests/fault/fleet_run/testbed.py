@@ -70,7 +70,7 @@ class Testbed(contextlib.ExitStack):
 
     def _create_fleet_file(self):
         """An open fleet uses only the keys and the token."""
-        tls = ["--tls"] if self.configuration.security == "tls" else []
+        tls = [] if self.configuration.security == "tls" else ["--no-tls"]
         run([program("shoal"), "init", "--tracker", self.announce_url, "-o", self.operator.parent, *tls], check=True)
         copy = shutil.copy(self.operator.parent / "fleet.toml", self.folder)
         os.chown(copy, 0, DYNAMIC_USER)

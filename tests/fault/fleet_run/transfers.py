@@ -179,7 +179,7 @@ class Transfers:
         audit = repair and any(machine.damaged for machine in machines)
         yield from job.run(origin, "push", source, "--to", PUSHED, "--hosts", ",".join(machine.name for machine in machines), "--json",
                            *origin.network_options(), *(["--checksum"] if audit else []),
-                           *(["--tls"] if self._testbed.configuration.security == "tls" else []))
+                           *([] if self._testbed.configuration.security == "tls" else ["--no-tls"]))
         events = [json.loads(line) for line in job.output.splitlines() if line.startswith("{") and line.endswith("}")]
         done = {event["host"] for event in events if event["event"] == "host_done"}
         if job.code == 0:

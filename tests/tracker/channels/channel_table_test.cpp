@@ -313,7 +313,7 @@ TEST(HostTable, KnowsWhatEachHostSaidLast) {
     host.seen_at = 200;
     table.report(host);
     table.take_changes(changes);
-    EXPECT_TRUE(changes.empty()) << "that it is still there is not written";
+    EXPECT_EQ(changes.hosts.size(), 1u) << "other trackers must learn that it is still there";
     EXPECT_EQ(table.of("camera").front().since, 100);
     host.state = "healthy";
     table.report(host);
@@ -411,15 +411,6 @@ TEST(HostTable, ANewIdReplacesTheOnlyHostOfItsNameIfThatIsSilent) {
         table.report(later);
     }
     EXPECT_EQ(listed_ids(table), "dbce");
-}
-
-TEST(HostTable, KeepsTheFieldsThatAnOlderTrackerDoesNotRepeat) {
-    HostTable table;
-    HostRecord host = report_of("a", "node1", "");
-    host.interval = 15;
-    table.merge(host);
-    table.merge(report_of("a", "node1", ""));
-    EXPECT_EQ(table.of("camera").front().interval, 15);
 }
 
 TEST(HostList, AHostIsHealthyOnlyOnTheCurrentReleaseAndWhileItReports) {

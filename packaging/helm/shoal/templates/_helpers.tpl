@@ -1,5 +1,3 @@
-{{/* `helm upgrade --reuse-values` omits the values that the earlier chart lacked, so the templates repeat their defaults with `dig`. */}}
-
 {{/* The argument is (list $ NAME). Flux appends "+COMMIT" to the version of a chart from Git. */}}
 {{- define "shoal.image" -}}
 {{- $root := first . -}}
@@ -45,14 +43,14 @@ node's resolver, and the agent writes the tracker's address to the pod's /etc/ho
 
 {{/* Is empty if the agent does not read its Node. */}}
 {{- define "shoal.readsNode" -}}
-{{- if or (dig "zone" true .Values.node) .Values.node.startupTaint .Values.node.releaseLabels }}true{{ end }}
+{{- if or .Values.node.zone .Values.node.startupTaint .Values.node.releaseLabels }}true{{ end }}
 {{- end }}
 
 {{/* An affinity that also excludes the nodes which lack an image, or have no network or disk of their own. The argument is (list $ AFFINITY). */}}
 {{- define "shoal.affinity" -}}
 {{- $ours := list
   (dict "key" "kubernetes.io/os" "operator" "In" "values" (list "linux"))
-  (dict "key" "kubernetes.io/arch" "operator" "In" "values" (dig "architectures" (list "amd64" "arm64") (first .).Values.image))
+  (dict "key" "kubernetes.io/arch" "operator" "In" "values" (first .).Values.image.architectures)
   (dict "key" "eks.amazonaws.com/compute-type" "operator" "NotIn" "values" (list "fargate"))
   (dict "key" "type" "operator" "NotIn" "values" (list "virtual-kubelet")) }}
 {{- $affinity := last . | default dict | deepCopy }}
@@ -142,7 +140,7 @@ securityContext:
 {{- with .Values.mirror.cacheSize }}
 {{- $_ := set $config "mirror-cache-size" . }}
 {{- end }}
-{{- if dig "zone" true .Values.node }}
+{{- if .Values.node.zone }}
 {{- $_ := set $config "zone-file" "/var/lib/shoal/node/zone" }}
 {{- end -}}
 [daemon]

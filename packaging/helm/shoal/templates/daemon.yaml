@@ -1,6 +1,6 @@
 {{- $image := include "shoal.image" (list . "shoal") }}
 {{- $containerd := .Values.containerd }}
-{{- $otherHostsDirs := without (dig "otherHostsDirs" (list "/etc/docker/certs.d") $containerd) $containerd.hostsDir }}
+{{- $otherHostsDirs := without $containerd.otherHostsDirs $containerd.hostsDir }}
 {{- $usesNodeResolver := include "shoal.usesNodeResolver" . }}
 {{- $usesApi := or $usesNodeResolver (include "shoal.readsNode" .) }}
 {{- if hasPrefix "system-" (.Values.daemon.priorityClassName | default "") -}}
@@ -114,7 +114,7 @@ spec:
             {{- if .Values.extraCaCerts }}
             - {name: SSL_CERT_FILE, value: /etc/shoal/ca.crt}
             {{- end }}
-            - {name: SHOAL_MIRROR_FREE_PERCENT, value: {{ dig "freePercent" 20 .Values.mirror | quote }}}
+            - {name: SHOAL_DAEMON_MIRROR_FREE_PERCENT, value: {{ .Values.mirror.freePercent | quote }}}
             {{- range .Values.daemon.env }}
             - {{ toJson . }}
             {{- end }}
@@ -172,7 +172,7 @@ spec:
             {{- if .Values.node.releaseLabels }}
             - --labels
             {{- end }}
-            {{- if dig "zone" true .Values.node }}
+            {{- if .Values.node.zone }}
             - --zone-file=/var/lib/shoal/node/zone
             {{- end }}
             {{- if $usesNodeResolver }}

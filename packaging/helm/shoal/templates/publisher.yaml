@@ -31,7 +31,7 @@
 
 {{- if include "shoal.operatorSecret" . }}
 {{- $image := include "shoal.image" (list . "shoal") }}
-{{- $hasZone := dig "zone" true .Values.node }}
+{{- $hasZone := .Values.node.zone }}
 # A daemon that seeds what `shoal publish` publishes in its container. It shares its node's network with that node's daemon.
 apiVersion: apps/v1
 kind: Deployment
@@ -96,7 +96,7 @@ spec:
         {{- range .Values.publisher.volumes }}
         - {{ toJson . }}
         {{- end }}
-{{- with dig "renewSchedule" "17 3 * * *" .Values.publisher }}
+{{- with .Values.publisher.renewSchedule }}
 ---
 # A new node cannot get a release whose head has expired.
 apiVersion: batch/v1

@@ -48,8 +48,7 @@ class RolloutTest : public testing::Test, public ChannelControl {
         return CurrentHead{{{head_}, std::nullopt}};
     }
     [[nodiscard]] ChannelTrackers::History history() const override {
-        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}, {}, false,
-                true,           change_};
+        return {head_.sequence, release_name(2), {release_name(1), release_name(2)}, {}, false, change_};
     }
     [[nodiscard]] std::int64_t current_sequence() const override { return head_.sequence + foreign_heads_; }
     [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
@@ -69,7 +68,6 @@ class RolloutTest : public testing::Test, public ChannelControl {
                            head_.sequence,
                            std::time(nullptr) - report_age_,
                            head_.release == 2 && !head_.staged() ? 2 : 1,
-                           report_interval_,
                            digest_.value_or(head_.digest)});
         }
         return all;
@@ -95,7 +93,6 @@ class RolloutTest : public testing::Test, public ChannelControl {
     std::int64_t foreign_heads_ = 0;
     std::int64_t renewals_ = 0;  ///< that follow each head
     std::int64_t report_age_ = 0;
-    std::int64_t report_interval_ = 15;
     bool return_fails_ = false;
     std::string message_;
     RolloutOptions options_;
@@ -245,8 +242,8 @@ TEST_F(RolloutTest, ASoakEndsOnlyWithAReportFromAfterItsEnd) {
     EXPECT_EQ(roll(), kRolloutDeadline);
     EXPECT_THAT(sent_, ElementsAre("2 to canary"));
     options_.deadline = std::chrono::hours(1);
-    report_interval_ = 0;
-    EXPECT_EQ(roll(), ExitCode::kDone) << "an older follower reports too rarely to wait for it";
+    report_age_ = -1;
+    EXPECT_EQ(roll(), ExitCode::kDone);
 }
 
 TEST_F(RolloutTest, ContinuesWithTheWaveThatWasReached) {

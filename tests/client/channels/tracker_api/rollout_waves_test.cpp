@@ -95,7 +95,7 @@ TEST(Waves, AHostCountsOnlyForTheReleaseWithItsDigest) {
     const auto healthy = [&] {
         return progress_of({host}, {channel::kBuckets, {}, {}}, "c", {7, {1}}, 20, 100).healthy.size();
     };
-    EXPECT_EQ(healthy(), 1U) << "an older follower reports no digest";
+    EXPECT_EQ(healthy(), 1U) << "a report need not have a digest";
     host.digest = channel::Sha256{2};
     EXPECT_EQ(healthy(), 0U);
     host.digest = channel::Sha256{1};
@@ -104,8 +104,6 @@ TEST(Waves, AHostCountsOnlyForTheReleaseWithItsDigest) {
 
 TEST(Waves, AHostWithoutSpaceHasNotFetchedAStagedRelease) {
     HostStatus host{"1", "a", {}, "failed", "", 7, 20, 1000};
-    EXPECT_EQ(progress_of({host}, {}, "c", {7}, 20, 100).healthy.size(), 1U)
-        << "an older follower has rejected the release before it";
     host.digest = channel::Sha256{};
     EXPECT_EQ(progress_of({host}, {}, "c", {7}, 20, 100).failed.size(), 1U);
 }
@@ -130,7 +128,7 @@ TEST(Waves, AShareIsWidenedToExactlyOneHostThatReports) {
 }
 
 TEST(Waves, ASoakNeedsAHealthCheckFromAfterItsEnd) {
-    HostStatus host{"1", "a", {}, "healthy", "", 7, 20, 1000, 7, 15};
+    HostStatus host{"1", "a", {}, "healthy", "", 7, 20, 1000, 7};
     for (const auto& [checked_at, missing] : {std::pair(0, 0U), std::pair(989, 1U), std::pair(990, 0U)}) {
         host.checked_at = checked_at;
         WaveProgress progress{1, {host}, {}, {}, {}};

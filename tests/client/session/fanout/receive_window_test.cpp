@@ -1,4 +1,4 @@
-#include "client/session/fanout/receive_window.hpp"
+#include "client/session/wire/tcp_state.hpp"
 
 #include <gtest/gtest.h>
 #include <netinet/tcp.h>
@@ -16,7 +16,6 @@ using boost::asio::ip::tcp;
 class NearSupplier : public testing::Test {
   protected:
     static constexpr int kSegment = 1460;
-    static constexpr int kBlock = 16 << 10;
 
     void SetUp() override {
         const tcp::acceptor supplier(context_, {boost::asio::ip::address_v4::loopback(), 0});
@@ -36,41 +35,10 @@ class NearSupplier : public testing::Test {
     void set(int option, int value) {
         ASSERT_EQ(setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &value, sizeof value), 0);
     }
-    int limit() {
-        int bytes = 0;
-        socklen_t size = sizeof bytes;
-        EXPECT_EQ(getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_WINDOW_CLAMP, &bytes, &size), 0);
-        return bytes;
-    }
-    /// A whole round of requests.
-    void ask(std::uint32_t depth, std::size_t suppliers) {
-        for (std::uint32_t n = 0; n < depth; ++n) window_.asks(socket_.native_handle(), depth, suppliers);
-    }
 
     boost::asio::io_context context_;
     tcp::socket socket_{context_};
-    ReceiveWindow window_;
 };
-
-TEST_F(NearSupplier, SharesOneDepthWithTheOtherSuppliers) {
-    ask(2, 3);
-    EXPECT_EQ(limit(), 2 * kBlock / 3);
-    ask(160, 4);
-    EXPECT_EQ(limit(), 40 * kBlock);
-}
-
-TEST_F(NearSupplier, KeepsTheKernelsWindowWhileItIsAlone) {
-    const int kernels = limit();
-    ask(2, 1);
-    ask(2, 0);
-    EXPECT_EQ(limit(), kernels);
-}
-
-TEST_F(NearSupplier, GetsAllOfTheDepthWhenTheOthersHaveLeft) {
-    ask(8, 3);
-    ask(8, 0);
-    EXPECT_EQ(limit(), 8 * kBlock);
-}
 
 TEST_F(NearSupplier, GetsASmallReceiveBufferThatTheKernelNoLongerEnlarges) {
     const auto locked = [this] {
@@ -88,19 +56,6 @@ TEST_F(NearSupplier, GetsASmallReceiveBufferThatTheKernelNoLongerEnlarges) {
         limit_receive_buffer(socket_.native_handle());
     }
     EXPECT_TRUE(locked());
-}
-
-TEST_F(NearSupplier, HasRoomForFourSegments) {
-    ask(1, 4);
-    EXPECT_GT(limit(), 3 * kSegment);
-    EXPECT_LE(limit(), 4 * kSegment);
-}
-
-TEST_F(NearSupplier, IsLimitedAgainAfterTheKernelChangedTheWindow) {
-    ask(3, 3);
-    set(TCP_WINDOW_CLAMP, 1 << 20);
-    ask(3, 3);
-    EXPECT_EQ(limit(), kBlock);
 }
 
 }  // namespace

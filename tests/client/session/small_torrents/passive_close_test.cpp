@@ -1,4 +1,4 @@
-#include "client/session/small_torrents/passive_close.hpp"
+#include "client/session/transport/socket_tuning.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -54,7 +54,7 @@ TEST(PassiveClose, LeavesNoPortBusyWhereAFinishedHostDialled) {
     LoopbackHost host(2);
     for (LoopbackHost* const each : {&seed, &host})
         each->session.add_extension(
-            [](const lt::torrent_handle&, lt::client_data_t) { return std::make_shared<PassiveClose>(); });
+            [](const lt::torrent_handle&, lt::client_data_t) { return std::make_shared<SocketTuning>(); });
     seed.add_torrent(content.info(), content.folder_for(1, true), true);
     host.add_torrent(content.info(), content.folder_for(2, false), false);
     host.dial(seed);

@@ -1,4 +1,4 @@
-#include "client/session/transport/no_delay.hpp"
+#include "client/session/transport/socket_tuning.hpp"
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -45,7 +45,7 @@ class NoDelaySeed : public testing::Test {
 
     void SetUp() override {
         host_.session.add_extension(
-            [](const lt::torrent_handle&, lt::client_data_t) { return std::make_shared<NoDelay>(); });
+            [](const lt::torrent_handle&, lt::client_data_t) { return std::make_shared<SocketTuning>(); });
         host_.add_torrent(content_.info(), content_.folder_for(1, true), true);
         peer_.emplace(host_.endpoint(), content_.info().info_hashes().v1, "-XX1000-");
         peer_->read_handshake();

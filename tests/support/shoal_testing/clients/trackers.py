@@ -7,6 +7,7 @@ import os
 import pathlib
 import urllib.parse
 
+from ..fleet_keys import derived
 from .. import namespaces
 from ..processes import Background, run
 from ..programs import Tracker
@@ -73,7 +74,9 @@ def make_torrent(path, torrent, *options):
 
 def seeds(host, info_hash):
     """How many seeds of that torrent the tracker on `host` knows; 0 where it does not answer."""
-    query = "/scrape?info_hash=" + urllib.parse.quote(bytes.fromhex(info_hash), safe="")
+    fleet = os.environ.get("SHOAL_FLEET", "none")
+    key = "" if fleet == "none" else "/" + derived(pathlib.Path(fleet), "announce")
+    query = f"/scrape{key}?info_hash=" + urllib.parse.quote(bytes.fromhex(info_hash), safe="")
     after = b""
     with contextlib.closing(http.client.HTTPConnection(host.address, TRACKER_PORT, timeout=5)) as connection, contextlib.suppress(OSError):
         with namespaces.inside(host.namespace):
