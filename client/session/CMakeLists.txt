@@ -36,12 +36,13 @@ add_library(shoal_session_plugins STATIC
   discovery/refused_peers.cpp
   fanout/equal_slots.cpp
   fanout/fan_out.cpp
+  fanout/fleet_peer.cpp
   fanout/have_batches.cpp
   fanout/leecher_peer.cpp
   fanout/origin_peer.cpp
   fanout/slot_peer.cpp
   fanout/standard_peer.cpp
-  fanout/streamed_origin.cpp
+  fanout/streamed_peer.cpp
   fanout/torrent_policy.cpp
   fanout/torrent_zone.cpp
   fanout/zone_peer.cpp

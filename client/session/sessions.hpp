@@ -34,10 +34,8 @@ namespace shoal::client {
 ///
 /// 1. Membership is first: MemberTls replaces the socket, and CheckedPeer hides outsiders from the others.
 /// 2. MetadataSender precedes libtorrent's metadata exchange, which allocates the size that a peer names.
-/// 3. StreamedPeer precedes the other plugins of FanOut, which must not count the requests that it rejects.
-/// 4. LeecherPeer precedes ZonePeer, from which it hides the first HAVE_ALL of a rationing origin.
-/// 5. PossibleSupplier precedes PlainDial, which would dial a wrong guess a second time.
-/// 6. The torrent plugin DialNow precedes FastPaths, which dials through it.
+/// 3. PossibleSupplier precedes PlainDial, which would dial a wrong guess a second time.
+/// 4. The torrent plugin DialNow precedes FastPaths, which dials through it.
 class Sessions {
   public:
     /// @param refused  see UtpRefusal

@@ -43,7 +43,9 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, co
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());
     if (network.short_trips) {
         session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
-            const std::shared_ptr<KnownSupplier> tiny = FirstDial::of(torrent, others);
+            if (::getenv("NO_KNOWN")) return std::shared_ptr<KnownSupplier>();  // TEMP
+            const std::shared_ptr<KnownSupplier> tiny =
+                ::getenv("NO_FIRST") ? nullptr : FirstDial::of(torrent, others);
             return tiny ? tiny : KnownSupplier::of(torrent, others);
         });
     }

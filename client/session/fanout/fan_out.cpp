@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "client/policy/turnover_pause.hpp"
-#include "client/session/fanout/streamed_origin.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "client/session/internals/announced_id.hpp"
 #include "client/session/internals/connection_state.hpp"
@@ -155,9 +154,6 @@ FanOut::FanOut(const FanOutOptions& options) : session_(std::make_shared<Session
 FanOut::~FanOut() = default;
 
 void FanOut::attach(lt::session& session) {
-    session.add_extension(
-        [link = std::make_shared<policy::FirstCopies::Link>()](
-            const lt::torrent_handle& torrent, lt::client_data_t) { return streamed_origin(torrent, link); });
     session.add_extension(session_);
 }
 

@@ -1,12 +1,11 @@
 #include "client/session/fanout/leecher_peer.hpp"
 
 #include <algorithm>
-#include <libtorrent/bdecode.hpp>
 #include <libtorrent/entry.hpp>
 #include <libtorrent/error_code.hpp>
 #include <utility>
 
-#include "client/session/fanout/slot_peer.hpp"
+#include "client/session/fanout/fleet_peer.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "client/session/internals/connection_state.hpp"
 #include "client/session/wire/connection.hpp"
@@ -16,49 +15,38 @@ namespace shoal::client {
 namespace lt = libtorrent;
 
 void LeecherPeer::add_handshake(lt::entry& handshake) {
-    const auto torrent = torrent_.lock();
-    offered_ = torrent != nullptr && torrent->wants_everything();
+    offered_ = torrent_.wants_everything();
     if (!offered_) return;
     handshake[std::string(wire::kHandshakeKey)] = lt::entry(lt::entry::dictionary_type{});
 }
 
-bool LeecherPeer::on_extension_handshake(const lt::bdecode_node& handshake) {
-    const auto torrent = torrent_.lock();
-    const auto theirs = handshake.dict_find_dict(std::string(wire::kHandshakeKey));
-    if (torrent == nullptr || !theirs || !offered_) return false;
-    // A second extended handshake (BEP 10 allows it) changes nothing here.
-    if (met_) return true;
+bool LeecherPeer::on_peer_handshake(const PeerHandshake& handshake) {
+    if (!handshake.is_shoal || !offered_) return false;
     met_ = true;
-    torrent->neighbours().met();
+    torrent_.neighbours().met();
     grace_.give();
-    const auto ration = theirs.dict_find_int(std::string(wire::kRationKey));
-    if (!ration) return true;
+    if (!handshake.origin) return true;
     link_.emplace(true, TorrentPolicy::now());
-    const std::uint8_t message = message_id(handshake, wire::kOriginsMessage);
-    torrent->origin_is(connection_, message, static_cast<policy::OriginId>(ration.int_value()));
+    torrent_.origin_is(connection_, handshake.origins_id, handshake.origin);
     return true;
 }
 
 void LeecherPeer::on_disconnect(const lt::error_code&) {
-    const auto torrent = torrent_.lock();
-    if (torrent != nullptr && link_ && link_->rationed()) torrent->origin_is(connection_, 0, std::nullopt);
+    if (link_ && link_->rationed()) torrent_.origin_is(connection_, 0, std::nullopt);
     want(false);
-    if (torrent != nullptr && met_) torrent->neighbours().parted();
+    if (met_) torrent_.neighbours().parted();
     met_ = false;
     link_.reset();
 }
 
 void LeecherPeer::want(bool now) {
-    const auto torrent = torrent_.lock();
-    if (torrent == nullptr || !met_ || std::exchange(wanted_, now) == now) return;
-    torrent->neighbours().wants(now);
+    if (!met_ || std::exchange(wanted_, now) == now) return;
+    torrent_.neighbours().wants(now);
 }
 
 bool LeecherPeer::on_unchoke() {
-    const auto torrent = torrent_.lock();
     // Without this libtorrent reserves many pieces of a fast peer at once, which nobody else may bring then.
-    if (met_ && torrent != nullptr)
-        internals::reserve_adjacent_blocks(connection_, torrent->blocks_at_once());
+    if (met_) internals::reserve_adjacent_blocks(connection_, torrent_.blocks_at_once());
     return false;
 }
 
@@ -87,7 +75,7 @@ void LeecherPeer::answered() {
 
 void LeecherPeer::sent_have(lt::piece_index_t) {
     const bool idle = unanswered_ == 0 && !connection_.is_choked() && connection_.is_peer_interested();
-    if (met_ && idle && SlotPeer::may_ask(connection_)) unchoke(connection_);
+    if (met_ && idle && (!peer_.slot || peer_.slot->may_ask())) unchoke(connection_);
 }
 
 void LeecherPeer::sent_choke() {
@@ -98,15 +86,13 @@ void LeecherPeer::sent_choke() {
 void LeecherPeer::heard_have() {
     const policy::TimePoint now = TorrentPolicy::now();
     if (link_) link_->heard(now);
-    const auto torrent = torrent_.lock();
-    if (torrent != nullptr && met_) pulse_.beat(now, torrent->neighbours().heard_have());
+    if (met_) pulse_.beat(now, torrent_.neighbours().heard_have());
 }
 
 void LeecherPeer::heard() {
     const policy::TimePoint now = TorrentPolicy::now();
     if (link_) link_->heard(now);
-    const auto torrent = torrent_.lock();
-    if (torrent != nullptr && met_) pulse_.heard(now, torrent->neighbours().haves());
+    if (met_) pulse_.heard(now, torrent_.neighbours().haves());
 }
 
 bool LeecherPeer::on_have(lt::piece_index_t) {
@@ -123,7 +109,7 @@ bool LeecherPeer::on_request(const lt::peer_request&) {
 bool LeecherPeer::shown_everything() {
     if (!link_ || !link_->rationed()) return false;
     if (link_->swallow_have_all()) return true;
-    if (const auto torrent = torrent_.lock()) torrent->origin_is(connection_, 0, std::nullopt);
+    torrent_.origin_is(connection_, 0, std::nullopt);
     return false;
 }
 
@@ -141,22 +127,19 @@ bool LeecherPeer::on_allowed_fast(lt::piece_index_t) {
 
 bool LeecherPeer::on_piece(const lt::peer_request& block, lt::span<const char>) {
     heard();
-    if (const auto torrent = torrent_.lock(); torrent != nullptr && met_)
-        torrent->received_block(block.length);
+    if (met_) torrent_.received_block(block.length);
     return false;
 }
 
-bool LeecherPeer::silent(const Neighbours& neighbours) const {
+bool LeecherPeer::silent() const {
     // An origin speaks when it is our turn, and who has all that it wants (BEP 21) has nothing more to say.
     if (link_ || connection_.is_seed() || connection_.upload_only()) return false;
-    return neighbours.silent(pulse_, TorrentPolicy::now());
+    return torrent_.neighbours().silent(pulse_, TorrentPolicy::now());
 }
 
 bool LeecherPeer::can_disconnect(const lt::error_code& why) {
-    if (why == lt::errors::too_many_requests_when_choked) {
-        const auto torrent = torrent_.lock();
-        return torrent == nullptr || !torrent->neighbours().forgive(grace_, TorrentPolicy::now());
-    }
+    if (why == lt::errors::too_many_requests_when_choked)
+        return !torrent_.neighbours().forgive(grace_, TorrentPolicy::now());
     // When a HAVE makes a peer a seed, libtorrent asks whether it is of any use before it looks whether this
     // host lacks that piece.
     if (why == lt::errors::uninteresting_upload_peer && connection_.is_seed()) return false;
@@ -166,21 +149,19 @@ bool LeecherPeer::can_disconnect(const lt::error_code& why) {
 }
 
 void LeecherPeer::tick() {
-    const auto torrent = torrent_.lock();
-    if (torrent == nullptr) return;
-    if (silent(torrent->neighbours())) {
+    if (silent()) {
         hang_up(connection_, lt::errors::timed_out_inactivity);
         return;
     }
     // libtorrent fills slots that came free every few seconds.
     if (connection_.is_choked() && connection_.is_peer_interested()) connection_.maybe_unchoke_this_peer();
     if (!link_) return;
-    if (link_->rationed() && !torrent->wants_everything()) {
-        torrent->reconnect_as_standard(connection_);
+    if (link_->rationed() && !torrent_.wants_everything()) {
+        torrent_.reconnect_as_standard(connection_);
         return;
     }
-    if (link_->distrust(TorrentPolicy::now(), torrent->idle_since(connection_.remote().address())))
-        torrent->reconnect_as_standard(connection_);
+    if (link_->distrust(TorrentPolicy::now(), torrent_.idle_since(connection_.remote().address())))
+        torrent_.reconnect_as_standard(connection_);
 }
 
 }  // namespace shoal::client

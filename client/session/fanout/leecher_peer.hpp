@@ -1,29 +1,21 @@
 #pragma once
 
-#include <libtorrent/extensions.hpp>
-#include <libtorrent/peer_connection_handle.hpp>
-#include <memory>
 #include <optional>
 
 #include "client/policy/choke_grace.hpp"
 #include "client/policy/leecher.hpp"
 #include "client/policy/pulse.hpp"
+#include "client/session/fanout/peer_role.hpp"
 
 namespace shoal::client {
 
-class Neighbours;
-class TorrentPolicy;
-
-/// One connection of a leecher; stays attached only where the other end is a shoal peer too. Its functions
-/// are the events that libtorrent tells a plugin.
-class LeecherPeer : public libtorrent::peer_plugin {
+/// A leecher's connection to another shoal host.
+class LeecherPeer final : public PeerRole {
   public:
-    LeecherPeer(libtorrent::peer_connection_handle connection, std::weak_ptr<TorrentPolicy> torrent)
-        : connection_(std::move(connection)), torrent_(std::move(torrent)) {}
+    using PeerRole::PeerRole;
 
-    libtorrent::string_view type() const override { return "shoal_leecher"; }
     void add_handshake(libtorrent::entry& handshake) override;
-    bool on_extension_handshake(const libtorrent::bdecode_node& handshake) override;
+    bool on_peer_handshake(const PeerHandshake& handshake) override;
     void on_disconnect(const libtorrent::error_code& why) override;
     bool on_unchoke() override;
     bool on_interested() override;
@@ -48,10 +40,8 @@ class LeecherPeer : public libtorrent::peer_plugin {
     void heard();
     void answered();
     void want(bool now);
-    [[nodiscard]] bool silent(const Neighbours& neighbours) const;
+    [[nodiscard]] bool silent() const;
 
-    libtorrent::peer_connection_handle connection_;
-    std::weak_ptr<TorrentPolicy> torrent_;
     policy::ChokeGrace grace_;
     policy::Pulse pulse_;
     int unanswered_ = 0;    ///< of its requests

@@ -1,31 +1,24 @@
 #pragma once
 
-#include <libtorrent/extensions.hpp>
-#include <libtorrent/peer_connection_handle.hpp>
-#include <memory>
 #include <optional>
 
 #include "client/policy/choke_grace.hpp"
 #include "client/policy/ration.hpp"
+#include "client/session/fanout/peer_role.hpp"
 
 namespace shoal::client {
 
-class TorrentPolicy;
-
-/// One connection of a rationing origin: tells the ration what the peer does. Its functions are the events
-/// that libtorrent tells a plugin.
-class OriginPeer : public libtorrent::peer_plugin {
+/// A rationing origin's connection: passes what the peer does to the ration.
+class OriginPeer final : public PeerRole {
   public:
-    OriginPeer(libtorrent::peer_connection_handle connection, std::weak_ptr<TorrentPolicy> torrent)
-        : connection_(std::move(connection)), torrent_(std::move(torrent)) {}
+    using PeerRole::PeerRole;
 
     /// A peer whose zone has another seed is not rationed: it needs no offers, and its pieces are of no use
     /// to this origin's zone.
-    static void set_supplied(const libtorrent::peer_connection_handle& connection, bool supplied);
+    void set_supplied(bool supplied);
 
-    libtorrent::string_view type() const override { return kType; }
     void add_handshake(libtorrent::entry& handshake) override;
-    bool on_extension_handshake(const libtorrent::bdecode_node& handshake) override;
+    bool on_peer_handshake(const PeerHandshake& handshake) override;
     void on_disconnect(const libtorrent::error_code& why) override;
     bool on_interested() override;
     bool on_have(libtorrent::piece_index_t piece) override;
@@ -40,13 +33,9 @@ class OriginPeer : public libtorrent::peer_plugin {
     bool on_extended(int length, int message, libtorrent::span<const char> body) override;
 
   private:
-    static constexpr const char* kType = "shoal_origin";
+    /// Adds the peer to the ration if necessary. Returns false for a peer that is not rationed.
+    bool join();
 
-    /// The torrent, after the peer was made known to the ration; nothing while the torrent goes away.
-    std::shared_ptr<TorrentPolicy> joined();
-
-    libtorrent::peer_connection_handle connection_;
-    std::weak_ptr<TorrentPolicy> torrent_;
     std::optional<policy::PeerId> id_;
     policy::ChokeGrace grace_;
     std::uint32_t group_ = 0;

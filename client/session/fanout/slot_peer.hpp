@@ -1,39 +1,33 @@
 #pragma once
 
 #include <cstdint>
-#include <libtorrent/extensions.hpp>
-#include <libtorrent/peer_connection_handle.hpp>
 #include <memory>
 #include <optional>
 
 #include "client/session/fanout/equal_slots.hpp"
+#include "client/session/fanout/peer_role.hpp"
 
 namespace shoal::client {
 
-class TorrentPolicy;
-
-/// One connection's part in EqualSlots. Its functions are the events that libtorrent tells a plugin. Peers
-/// that do not know the message are only watched, for what they bring.
-class SlotPeer : public libtorrent::peer_plugin {
+/// One connection's part in EqualSlots. Peers that do not know the message are only watched, for what they
+/// bring.
+class SlotPeer final : public PeerRole {
   public:
-    SlotPeer(libtorrent::peer_connection_handle connection, std::weak_ptr<TorrentPolicy> torrent)
-        : connection_(std::move(connection)), torrent_(std::move(torrent)) {}
+    SlotPeer(FleetPeer& peer, TorrentPolicy& torrent, EqualSlots& slots)
+        : PeerRole(peer, torrent), slots_(slots) {}
 
     /// Whether the peer may ask this host for blocks now.
-    static bool may_ask(const libtorrent::peer_connection_handle& connection);
+    [[nodiscard]] bool may_ask() const;
     /// A rationing origin became a plain seed: its leechers need slots now.
-    static void release(const libtorrent::peer_connection_handle& connection);
+    void release();
     /// The connection's ZoneRole is new, or its `hidden` or `imports` has changed.
-    static void apply_role(const libtorrent::peer_connection_handle& connection,
-                           std::shared_ptr<const ZoneRole> role);
+    void apply_role(std::shared_ptr<const ZoneRole> role);
     /// Sends the messages that wait in the connection's batch of HAVEs.
-    static void flush(const libtorrent::peer_connection_handle& connection);
-    /// Calls ServedPeers::become_origin() for the connection's torrent.
-    static void become_origin(const libtorrent::peer_connection_handle& connection);
+    void flush();
+    void become_origin() { slots_.served().become_origin(); }
 
-    libtorrent::string_view type() const override { return kType; }
     void add_handshake(libtorrent::entry& handshake) override;
-    bool on_extension_handshake(const libtorrent::bdecode_node& handshake) override;
+    bool on_peer_handshake(const PeerHandshake& handshake) override;
     void on_disconnect(const libtorrent::error_code& why) override;
     bool on_unchoke() override;
     bool on_interested() override { return interested(true); }
@@ -45,22 +39,18 @@ class SlotPeer : public libtorrent::peer_plugin {
     bool on_request(const libtorrent::peer_request& block) override;
     bool on_piece(const libtorrent::peer_request& block, libtorrent::span<const char> bytes) override;
     bool on_reject(const libtorrent::peer_request& block) override;
-    void sent_piece(const libtorrent::peer_request& block) override;
+    void sent_piece(const libtorrent::peer_request&) override { flush(); }
     void sent_request(const libtorrent::peer_request& block) override;
     bool on_extended(int length, int message, libtorrent::span<const char> body) override;
 
   private:
-    static constexpr const char* kType = "shoal_slots";
-    static SlotPeer* of(const libtorrent::peer_connection_handle& connection);
-    [[nodiscard]] EqualSlots* slots() const;
     /// Watched from its first message on; the extended handshake may come later, or never.
-    policy::PeerId id(EqualSlots& slots);
+    policy::PeerId id();
     /// @return false: libtorrent is to see it too
     bool interested(bool now);
     bool announced_many();
 
-    libtorrent::peer_connection_handle connection_;
-    std::weak_ptr<TorrentPolicy> torrent_;
+    EqualSlots& slots_;
     std::optional<policy::PeerId> id_;
     bool equal_ = false;    ///< both ends know the message
     bool rations_ = false;  ///< this host is an origin that rations, and serves whom it likes

@@ -7,14 +7,11 @@
 #include <libtorrent/torrent_status.hpp>
 
 #include "client/policy/piece_book.hpp"
-#include "client/session/fanout/leecher_peer.hpp"
-#include "client/session/fanout/origin_peer.hpp"
-#include "client/session/fanout/slot_peer.hpp"
-#include "client/session/fanout/standard_peer.hpp"
-#include "client/session/fanout/zone_peer.hpp"
+#include "client/session/fanout/fleet_peer.hpp"
 #include "client/session/torrent/piece_layers.hpp"
 #include "client/session/wire/connection.hpp"
 #include "client/session/wire/piece_index.hpp"
+#include "client/session/wire/streamed.hpp"
 #include "client/session/wire/wire.hpp"
 #include "manifest/draft.hpp"
 
@@ -50,7 +47,11 @@ TorrentPolicy::TorrentPolicy(lt::torrent_handle torrent, std::shared_ptr<const F
       neighbours_(options_->neighbour_silence),
       view_(std::move(view)),
       uplink_(std::move(uplink)),
-      idle_since_(now()) {}
+      idle_since_(now()) {
+    const auto info = torrent_.torrent_file();
+    if (info != nullptr && is_streamed(*info))
+        streamed_ = std::make_unique<StreamedPieces>(uplink_->first_copies, layout_of(*info));
+}
 
 void TorrentPolicy::on_files_checked() {
     // libtorrent 2.0.11 also calls this when it adds the plugin, before it knows which pieces are there.
@@ -83,45 +84,51 @@ std::shared_ptr<lt::peer_plugin> TorrentPolicy::new_connection(const Connection&
     if (connection.type() != lt::connection_type::bittorrent) return nullptr;
     view_->connections.push_back(connection);
     if (checked_ && !std::exchange(was_connected_, true)) ration_beside_large_ones();
-    use_equal_slots(connection);
-    const auto role = role_for(connection);
-    if (uplink_->zone == nullptr || uplink_->zone->own->name().empty()) return role;
-    if (role != nullptr) Connection(connection).add_extension(role);
+    if (rations_ && ration_ == nullptr) start_rationing();
+    auto peer = std::make_shared<FleetPeer>(connection, weak_from_this());
+    assign_roles(*peer);
+    return peer->has_roles() ? peer : nullptr;
+}
+
+void TorrentPolicy::assign_roles(FleetPeer& peer) {
+    // A distrusted origin is to see a standard peer.
+    const bool trusted = !distrusted_.contains(peer.connection.remote().address());
+    const bool leeches = !complete_from_start_ && trusted;
+    if (streamed_ != nullptr) peer.streamed = std::make_unique<StreamedPeer>(peer, *this, *streamed_);
+    if (options_->short_trips && one_piece_ == nullptr && (rations_ || leeches)) {
+        if (slots_ == nullptr) {
+            slots_ = std::make_unique<EqualSlots>(seed_);
+            begin_slots();
+        }
+        peer.slot = std::make_unique<SlotPeer>(peer, *this, *slots_);
+    }
+    if (one_piece_ != nullptr) peer.one_piece = std::make_unique<OnePiecePeer>(peer.connection, one_piece_);
+    if (leeches && options_->ration) peer.standard = std::make_unique<StandardPeer>(peer, *this);
+    if (rations_) peer.origin = std::make_unique<OriginPeer>(peer, *this);
+    if (leeches) peer.leecher = std::make_unique<LeecherPeer>(peer, *this);
+    if (uplink_->zone == nullptr || uplink_->zone->own->name().empty()) return;
     if (zone_ == nullptr) {
         zone_ = std::make_shared<TorrentZone>(torrent_, self_, uplink_->zone);
         if (checked_) zone_->begin();
     }
     zone_->set_rationing(ration_ != nullptr && !ration_->released());
-    // A distrusted origin is to see a standard peer.
-    const bool takes_part = !distrusted_.contains(connection.remote().address());
-    return std::make_shared<ZonePeer>(connection, zone_, takes_part);
+    peer.zone = std::make_unique<ZonePeer>(peer, *this, *zone_, trusted);
 }
 
-std::shared_ptr<lt::peer_plugin> TorrentPolicy::role_for(const Connection& connection) {
-    if (rations_) {
-        if (ration_ == nullptr) {
-            const auto info = torrent_.torrent_file();
-            // The origin of a draft is still reading the content, from its start.
-            const bool draft = !info->v2() && info->hash_for_piece(lt::piece_index_t(0)).to_string() ==
-                                                  manifest::kPlaceholderHash;
-            policy::RationOptions rationing = options_->rationing;
-            rationing.reads_for = [this](policy::PeerId peer) {
-                return peers_.contains(peer) && waits_for_reads(peers_.at(peer).connection);
-            };
-            rationing.priority = [this] { return view_->priority.load(); };
-            ration_ = std::make_unique<policy::Ration>(
-                layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_, std::move(rationing),
-                uplink_->window, [this] { send_decisions(); });
-            publish();
-        }
-        return std::make_shared<OriginPeer>(connection, weak_from_this());
-    }
-    if (one_piece_ != nullptr)
-        Connection(connection).add_extension(std::make_shared<OnePiecePeer>(connection, one_piece_));
-    if (complete_from_start_ || distrusted_.count(connection.remote().address()) != 0) return nullptr;
-    if (options_->ration)
-        Connection(connection).add_extension(std::make_shared<StandardPeer>(connection, weak_from_this()));
-    return std::make_shared<LeecherPeer>(connection, weak_from_this());
+void TorrentPolicy::start_rationing() {
+    const auto info = torrent_.torrent_file();
+    // The origin of a draft is still reading the content, from its start.
+    const bool draft =
+        !info->v2() && info->hash_for_piece(lt::piece_index_t(0)).to_string() == manifest::kPlaceholderHash;
+    policy::RationOptions rationing = options_->rationing;
+    rationing.reads_for = [this](policy::PeerId peer) {
+        return peers_.contains(peer) && waits_for_reads(peers_.at(peer).connection);
+    };
+    rationing.priority = [this] { return view_->priority.load(); };
+    ration_ =
+        std::make_unique<policy::Ration>(layout_of(*info), self_, draft ? policy::PieceBook::kInOrder : seed_,
+                                         std::move(rationing), uplink_->window, [this] { send_decisions(); });
+    publish();
 }
 
 void TorrentPolicy::ration_beside_large_ones() {
@@ -130,17 +137,6 @@ void TorrentPolicy::ration_beside_large_ones() {
     if (one_piece_ == nullptr || !complete_from_start_ || now() - uplink_->large_rationed > kTwoTicks) return;
     one_piece_ = nullptr;
     rations_ = true;
-}
-
-void TorrentPolicy::use_equal_slots(const Connection& connection) {
-    const bool seeds = complete_from_start_ && !rations_;
-    const bool distrusted = distrusted_.count(connection.remote().address()) != 0;
-    if (!options_->short_trips || one_piece_ != nullptr || seeds || distrusted) return;
-    if (slots_ == nullptr) {
-        slots_ = std::make_unique<EqualSlots>(seed_);
-        begin_slots();
-    }
-    Connection(connection).add_extension(std::make_shared<SlotPeer>(connection, weak_from_this()));
 }
 
 void TorrentPolicy::begin_slots() {
@@ -200,7 +196,8 @@ void TorrentPolicy::send_decisions() {
                     send(peer.connection, wire::dont_have(peer.dont_have_id, action.piece));
                 break;
             case What::kRelease:
-                SlotPeer::release(peer.connection);
+                if (const FleetPeer* roles = FleetPeer::of(peer.connection); roles && roles->slot)
+                    roles->slot->release();
                 if (peer.told) send(peer.connection, wire::have_all());
                 break;
             case What::kChoke:
@@ -213,7 +210,19 @@ void TorrentPolicy::send_decisions() {
     }
 }
 
+void TorrentPolicy::note_first_copy(lt::piece_index_t piece) {
+    const auto supplies = [piece](const Connection& connection) {
+        const FleetPeer* const peer = FleetPeer::of(connection);
+        return peer != nullptr && peer->streamed->supplies(piece);
+    };
+    if (!streamed_->from_peers.at(from_libtorrent(piece)) &&
+        std::ranges::none_of(view_->connections, supplies))
+        streamed_->copies.added(from_libtorrent(piece), now());
+}
+
 void TorrentPolicy::on_piece_pass(lt::piece_index_t piece) {
+    // The pieces of a cached blob pass before the download starts, and ordinary rationing applies to them.
+    if (streamed_ != nullptr && downloads_) note_first_copy(piece);
     idle_since_ = now();
     for (const Origin& origin : origins_) uplink_->origins_at_work[origin.address] = idle_since_;
     if (zone_ != nullptr) zone_->verified(from_libtorrent(piece));

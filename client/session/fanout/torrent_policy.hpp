@@ -20,6 +20,7 @@
 #include "client/session/fanout/equal_slots.hpp"
 #include "client/session/fanout/fan_out.hpp"
 #include "client/session/fanout/neighbours.hpp"
+#include "client/session/fanout/streamed_peer.hpp"
 #include "client/session/fanout/torrent_zone.hpp"
 #include "client/session/small_torrents/one_piece_peer.hpp"
 #include "client/session/small_torrents/upload_queue.hpp"
@@ -45,6 +46,7 @@ struct FanOutView {
 struct Uplink {
     std::shared_ptr<UploadQueue> queue = std::make_shared<UploadQueue>();
     std::shared_ptr<policy::LinkWindow> window = std::make_shared<policy::LinkWindow>();
+    std::shared_ptr<policy::FirstCopies::Link> first_copies = std::make_shared<policy::FirstCopies::Link>();
     std::shared_ptr<SessionZone> zone;  ///< null: the host has none
     /// When a piece last came of any torrent that the origin at this address rations.
     std::map<libtorrent::address, policy::TimePoint> origins_at_work;
@@ -115,8 +117,6 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     [[nodiscard]] policy::TimePoint idle_since(const libtorrent::address& origin) const;
     void reconnect_as_standard(const Connection& connection);
 
-    /// Null where hosts are served as libtorrent has it.
-    [[nodiscard]] EqualSlots* equal_slots() { return slots_.get(); }
     /// It chooses itself whom it serves: libtorrent chokes nobody.
     void chooses() { uplink_->choose(); }
     [[nodiscard]] Neighbours& neighbours() { return neighbours_; }
@@ -143,10 +143,10 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     [[nodiscard]] bool idles();
     /// Before the first connection of a torrent of one piece.
     void ration_beside_large_ones();
-    /// Returns the connection's OriginPeer or LeecherPeer, or null.
-    std::shared_ptr<libtorrent::peer_plugin> role_for(const Connection& connection);
+    void start_rationing();
+    void assign_roles(FleetPeer& peer);
+    void note_first_copy(libtorrent::piece_index_t piece);
     void send_decisions();
-    void use_equal_slots(const Connection& connection);
     /// Once the manifest is here, and what of the content.
     void begin_slots();
     void find_more_neighbours();
@@ -160,8 +160,9 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     policy::OriginId self_;
     std::uint64_t seed_;
     Neighbours neighbours_;
-    std::shared_ptr<TorrentZone> zone_;  ///< from the first connection on, if the host has a zone
-    std::unique_ptr<EqualSlots> slots_;  ///< from the first connection on
+    std::shared_ptr<TorrentZone> zone_;         ///< from the first connection on, if the host has a zone
+    std::unique_ptr<EqualSlots> slots_;         ///< from the first connection on
+    std::unique_ptr<StreamedPieces> streamed_;  ///< null for other torrents
     std::shared_ptr<FanOutView> view_;
     std::shared_ptr<Uplink> uplink_;
     std::shared_ptr<OnePieceSwarm> one_piece_;    ///< null: it has more

@@ -2,13 +2,11 @@
 
 #include <cstdint>
 #include <libtorrent/bitfield.hpp>
-#include <libtorrent/extensions.hpp>
-#include <libtorrent/peer_connection_handle.hpp>
 #include <memory>
 #include <optional>
-#include <string_view>
 
 #include "client/policy/zones/zone_message.hpp"
+#include "client/session/fanout/peer_role.hpp"
 #include "client/session/fanout/zone_role.hpp"
 #include "common/net/ip_address.hpp"
 
@@ -16,31 +14,25 @@ namespace shoal::client {
 
 class TorrentZone;
 
-/// One connection's part in TorrentZone. It must follow the other plugins of the policy.
+/// One connection's part in TorrentZone.
 ///
-/// libtorrent would download whatever a peer has. So while a host imports, this plugin keeps the pieces of a
+/// libtorrent would download whatever a peer has. So while a host imports, this role keeps the pieces of a
 /// remote peer from libtorrent, and asks the peer to repeat the HAVE of each piece that is to be imported.
-class ZonePeer : public libtorrent::peer_plugin {
+class ZonePeer final : public PeerRole {
   public:
-    using Connection = libtorrent::peer_connection_handle;
-
     /// @param takes_part  false: the peer is to see a host without a zone
-    ZonePeer(Connection connection, const std::shared_ptr<TorrentZone>& zone, bool takes_part);
-    ZonePeer(const ZonePeer&) = delete;
-    ZonePeer& operator=(const ZonePeer&) = delete;
-    ~ZonePeer() override;
+    ZonePeer(FleetPeer& peer, TorrentPolicy& torrent, TorrentZone& zone, bool takes_part);
 
-    /// Returns the zone that an extended handshake names, or nothing. It points into the message.
-    static std::string_view zone_in(const libtorrent::bdecode_node& handshake);
-    static bool is_remote(const Connection& connection);
     /// Whether the peer is slow or silent; see policy::SupplierRates.
-    static bool is_slow(const Connection& connection);
+    [[nodiscard]] bool is_slow() const;
     /// While a connection is suspended, no new import uses it.
-    static void suspend(const Connection& connection, bool suspended);
+    void suspend(bool suspended);
     /// Asks a remote peer not to import from this host, which needs its link for its local peers.
-    static void reserve(const Connection& connection, bool reserved);
+    void reserve(bool reserved);
+    void end_handshake_without_zone();
+    void leave();
 
-    [[nodiscard]] const Connection& connection() const { return connection_; }
+    [[nodiscard]] const libtorrent::peer_connection_handle& connection() const { return connection_; }
     [[nodiscard]] bool is_remote() const { return side_ == Side::kRemote; }
     [[nodiscard]] bool is_hidden_seed() const { return role_->hidden && has_all_; }
     [[nodiscard]] bool has(policy::PieceIndex piece) const;
@@ -54,11 +46,9 @@ class ZonePeer : public libtorrent::peer_plugin {
     void apply_mode();
     void set_leader(bool leads) { role_->leads = leads; }
 
-    libtorrent::string_view type() const override { return kType; }
     void add_handshake(libtorrent::entry& handshake) override;
-    bool on_handshake(libtorrent::span<const char> reserved) override;
-    bool on_extension_handshake(const libtorrent::bdecode_node& handshake) override;
-    void on_disconnect(const libtorrent::error_code& why) override;
+    bool on_peer_handshake(const PeerHandshake& handshake) override;
+    void on_disconnect(const libtorrent::error_code&) override { leave(); }
     bool on_have(libtorrent::piece_index_t piece) override;
     bool on_dont_have(libtorrent::piece_index_t piece) override;
     bool on_bitfield(const libtorrent::bitfield& pieces) override;
@@ -74,20 +64,17 @@ class ZonePeer : public libtorrent::peer_plugin {
 
   private:
     enum class Side { kConnecting, kUnknown, kLocal, kRemote };
-    static constexpr const char* kType = "shoal_zone";
 
-    /// Null unless the peer has named its zone and is still connected.
-    [[nodiscard]] std::shared_ptr<TorrentZone> zone() const;
-    void end_handshake_without_zone();
-    void leave();
+    /// Whether the peer has named its zone and is still connected.
+    [[nodiscard]] bool is_member() const { return side_ == Side::kLocal || side_ == Side::kRemote; }
+    void publish_role();
     void record(policy::PieceIndex piece, bool has);
     /// @return whether libtorrent is not to see the message
     bool announced_many();
-    void update_usable(TorrentZone& zone) const;
-    void answer_remote(TorrentZone& zone, const policy::ZoneMessage& message);
+    void update_usable() const;
+    void answer_remote(const policy::ZoneMessage& message);
 
-    Connection connection_;
-    std::weak_ptr<TorrentZone> zone_;
+    TorrentZone& zone_;
     policy::PeerId id_;
     bool takes_part_;
     Side side_ = Side::kConnecting;

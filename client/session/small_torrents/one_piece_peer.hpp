@@ -27,7 +27,6 @@ class OnePiecePeer : public libtorrent::peer_plugin {
           host_(connection_.remote().address()),
           swarm_(std::move(swarm)) {}
 
-    libtorrent::string_view type() const override { return "shoal_one_piece"; }
     bool on_interested() override;
     bool on_have(libtorrent::piece_index_t piece) override;
     bool on_have_all() override;

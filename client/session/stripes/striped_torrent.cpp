@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "client/session/fanout/zone_peer.hpp"
+#include "client/session/fanout/fleet_peer.hpp"
 #include "client/session/paths/fast_paths.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/wire/connection.hpp"
@@ -70,7 +70,8 @@ class StripedTorrent::Peer : public lt::peer_plugin, public std::enable_shared_f
     /// wait for as long as the stripes may need to replace this connection.
     void suspend_imports(bool stripes_run) {
         if (stripes_run && !suspended_) suspended_ = Clock::now();
-        ZonePeer::suspend(connection, stripes_run && Clock::now() - *suspended_ < kStripeConnectTimeout);
+        if (const FleetPeer* peer = FleetPeer::of(connection); peer && peer->zone)
+            peer->zone->suspend(stripes_run && Clock::now() - *suspended_ < kStripeConnectTimeout);
     }
 
     lt::peer_connection_handle connection;

@@ -28,12 +28,4 @@ void hang_up(const libtorrent::peer_connection_handle& on, libtorrent::errors::e
 /// Whether the peer has closed the connection, with or without TLS.
 bool is_hang_up(const libtorrent::error_code& why);
 
-/// Returns the connection's plugin whose type() is `type`, or null.
-template <class Plugin>
-Plugin* plugin_of(const libtorrent::peer_connection_handle& connection, const char* type) {
-    if (connection.native_handle() == nullptr) return nullptr;
-    // Found by its name, so it is one. The handle has no other way to it.
-    return const_cast<Plugin*>(static_cast<const Plugin*>(connection.find_plugin(type)));
-}
-
 }  // namespace shoal::client

@@ -82,16 +82,9 @@ TEST(PluginOrder, MembershipAndTheLimitPrecedeTheMetadataExchange) {
                 ContainsRegex("^[^\n]*CheckedPeer\n.*MetadataSender.*ut_metadata"));
 }
 
-TEST(PluginOrder, AStreamedOriginRejectsBeforeRequestsAreCounted) {
-    const PluginNames names =
-        plugins_for(lt::entry::dictionary_type{{"private", lt::entry(1)}, {kStreamedKey, lt::entry(1)}});
-    EXPECT_THAT(names.of_peer, ContainsRegex("StreamedPeer.*SlotPeer.*LeecherPeer"));
-}
-
 TEST(PluginOrder, OfAnOrdinaryDownload) {
     const PluginNames names = plugins_for(lt::entry::dictionary_type());
     EXPECT_THAT(names.of_peer, ContainsRegex("^[^\n]*CheckedPeer\n"));
-    EXPECT_THAT(names.of_peer, ContainsRegex("LeecherPeer.*ZonePeer"));
     EXPECT_THAT(names.of_peer, ContainsRegex("PossibleSupplier.*PlainDial"));
     EXPECT_THAT(names.of_torrent, ContainsRegex("DialNow.*FastPaths"));
 }

@@ -17,9 +17,7 @@
 
 #include "client/policy/have_turns.hpp"
 #include "client/session/fanout/fan_out.hpp"
-#include "client/session/fanout/leecher_peer.hpp"
-#include "client/session/fanout/origin_peer.hpp"
-#include "client/session/fanout/standard_peer.hpp"
+#include "client/session/fanout/fleet_peer.hpp"
 #include "client/session/fanout/torrent_policy.hpp"
 #include "tests/client/session/loopback_swarm.hpp"
 #include "tests/client/session/wire_peer.hpp"
@@ -408,8 +406,14 @@ class AskingAfterAChoke : public FanOutSwarm {
         return std::make_shared<TorrentPolicy>(add(seed, false).torrent, std::make_shared<FanOutOptions>(), 1,
                                                1, std::make_shared<FanOutView>(), std::make_shared<Uplink>());
     }
-    template <typename Peer>
-    void expect_grace(Peer& ours, Peer& strange) {
+    template <typename Role>
+    std::unique_ptr<FleetPeer> peer_with(std::unique_ptr<Role> FleetPeer::*role,
+                                         const std::shared_ptr<TorrentPolicy>& policy) {
+        auto peer = std::make_unique<FleetPeer>(nobody_, policy);
+        *peer.*role = std::make_unique<Role>(*peer, *policy);
+        return peer;
+    }
+    static void expect_grace(FleetPeer& ours, FleetPeer& strange) {
         const lt::error_code asked(lt::errors::too_many_requests_when_choked);
         EXPECT_TRUE(ours.can_disconnect(asked))
             << "never unchoked: there is no choke that it could have missed";
@@ -425,31 +429,32 @@ class AskingAfterAChoke : public FanOutSwarm {
 
 TEST_F(AskingAfterAChoke, EndsNoConnectionOfALeecher) {
     const auto policy = torrent(false);
-    LeecherPeer ours(nobody_, policy);
-    LeecherPeer strange(nobody_, policy);
+    const auto ours = peer_with(&FleetPeer::leecher, policy);
     lt::entry handshake;
-    ours.add_handshake(handshake);
-    EXPECT_TRUE(ours.on_extension_handshake(lt::bdecode("d5:shoaldee")));
-    expect_grace(ours, strange);
+    ours->add_handshake(handshake);
+    EXPECT_TRUE(ours->on_extension_handshake(lt::bdecode("d5:shoaldee")));
+    // A second handshake must not take the role away, for nobody would uncount the neighbour.
+    EXPECT_TRUE(ours->on_extension_handshake(lt::bdecode("de")));
+    expect_grace(*ours, *peer_with(&FleetPeer::leecher, policy));
 }
 
 TEST_F(AskingAfterAChoke, EndsNoConnectionOfAnOrigin) {
     const auto policy = torrent(true);
-    OriginPeer ours(nobody_, policy);
-    OriginPeer strange(nobody_, policy);
-    EXPECT_TRUE(ours.on_extension_handshake(lt::bdecode("d5:shoald6:rationi7eee")));
-    expect_grace(ours, strange);
-    EXPECT_TRUE(ours.can_disconnect(lt::error_code(lt::errors::timed_out_no_request)))
+    const auto ours = peer_with(&FleetPeer::origin, policy);
+    EXPECT_TRUE(ours->on_extension_handshake(lt::bdecode("d5:shoald6:rationi7eee")));
+    expect_grace(*ours, *peer_with(&FleetPeer::origin, policy));
+    EXPECT_TRUE(ours->can_disconnect(lt::error_code(lt::errors::timed_out_no_request)))
         << "it rations nothing";
 }
 
 TEST_F(AskingAfterAChoke, EndsNoConnectionOfAnotherClientThatWaitsForOurs) {
-    StandardPeer other(nobody_, torrent(false));
+    const auto policy = torrent(false);
+    const auto other = peer_with(&FleetPeer::standard, policy);
     const lt::error_code asked(lt::errors::too_many_requests_when_choked);
-    EXPECT_TRUE(other.can_disconnect(asked));
-    other.sent_choke();
-    EXPECT_FALSE(other.can_disconnect(asked));
-    EXPECT_TRUE(other.can_disconnect(lt::error_code(lt::errors::invalid_have)));
+    EXPECT_TRUE(other->can_disconnect(asked));
+    other->sent_choke();
+    EXPECT_FALSE(other->can_disconnect(asked));
+    EXPECT_TRUE(other->can_disconnect(lt::error_code(lt::errors::invalid_have)));
 }
 
 }  // namespace
