@@ -76,8 +76,6 @@ add_library(shoal_session_plugins STATIC
   paths/path_liveness.cpp
   paths/path_probe.cpp
   paths/path_table.cpp
-  small_torrents/first_dial.cpp
-  small_torrents/known_supplier.cpp
   small_torrents/one_piece_peer.cpp
   small_torrents/upload_queue.cpp
   torrent/piece_layers.cpp

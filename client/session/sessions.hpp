@@ -34,8 +34,7 @@ namespace shoal::client {
 ///
 /// 1. Membership is first: MemberTls replaces the socket, and CheckedPeer hides outsiders from the others.
 /// 2. MetadataSender precedes libtorrent's metadata exchange, which allocates the size that a peer names.
-/// 3. PossibleSupplier precedes PlainDial, which would dial a wrong guess a second time.
-/// 4. The torrent plugin DialNow precedes FastPaths, which dials through it.
+/// 3. The torrent plugin DialNow precedes FastPaths, which dials through it.
 class Sessions {
   public:
     /// @param refused  see UtpRefusal

@@ -9,8 +9,6 @@
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/transmission_nudge.hpp"
 #include "client/session/session_settings.hpp"
-#include "client/session/small_torrents/first_dial.hpp"
-#include "client/session/small_torrents/known_supplier.hpp"
 #include "client/session/transport/crossed_connections.hpp"
 #include "client/session/transport/plain_handshake.hpp"
 #include "client/session/transport/socket_tuning.hpp"
@@ -41,14 +39,6 @@ void add_torrent_plugins(lt::session& session, const NetworkProfile& network, co
     if (network.several_peers_an_address)
         session.add_extension([](Torrent, Data) { return std::make_shared<CrossedConnections>(); });
     if (network.announce_to_all_trackers) session.add_extension(std::make_shared<TierSchedule>());
-    if (network.short_trips) {
-        session.add_extension([others = std::make_shared<SmallTorrents>()](Torrent torrent, Data) {
-            if (::getenv("NO_KNOWN")) return std::shared_ptr<KnownSupplier>();  // TEMP
-            const std::shared_ptr<KnownSupplier> tiny =
-                ::getenv("NO_FIRST") ? nullptr : FirstDial::of(torrent, others);
-            return tiny ? tiny : KnownSupplier::of(torrent, others);
-        });
-    }
     if (profile.encryption != Encryption::kAllowed) return;
     session.add_extension([always = network.plain_handshake](Torrent torrent, Data) {
         // It leads to v2 at once, where a link with a wrong v2 hash would find nobody.

@@ -45,8 +45,6 @@ add_executable(policy_plugin_tests
   session/plugin_order_test.cpp
   session/stripes/stripes_test.cpp
   session/torrent/network_thread_test.cpp
-  session/small_torrents/first_dial_test.cpp
-  session/small_torrents/known_supplier_test.cpp
   session/small_torrents/one_piece_peer_test.cpp
   session/small_torrents/passive_close_test.cpp
   session/transport/crossed_connections_test.cpp

@@ -85,7 +85,6 @@ TEST(PluginOrder, MembershipAndTheLimitPrecedeTheMetadataExchange) {
 TEST(PluginOrder, OfAnOrdinaryDownload) {
     const PluginNames names = plugins_for(lt::entry::dictionary_type());
     EXPECT_THAT(names.of_peer, ContainsRegex("^[^\n]*CheckedPeer\n"));
-    EXPECT_THAT(names.of_peer, ContainsRegex("PossibleSupplier.*PlainDial"));
     EXPECT_THAT(names.of_torrent, ContainsRegex("DialNow.*FastPaths"));
 }
 

@@ -91,17 +91,6 @@ class ManyTorrents(BlobsTest):
             wait_until(lambda: not list(folder.glob(".shoal-*")), "the hidden folders are gone")
             self.assert_copied(folder)
 
-    def test_the_next_blob_comes_from_the_last_supplier_while_the_tracker_is_down(self):
-        self.origin()
-        self.state, self.downloads = self.folder / "other-state", self.folder / "copies"
-        daemon = self.daemon()
-        self.shoal(daemon, "add", self.manifests / "blob-00.torrent")
-        wait_until((self.downloads / "blob-00").exists, "the first blob")
-        self.tracker.kill()
-        self.shoal(daemon, "add", self.manifests / "blob-01.torrent")
-        wait_until((self.downloads / "blob-01").exists, "the second blob")
-        self.assertEqual((self.downloads / "blob-01").read_bytes(), (self.blobs / "blob-01").read_bytes())
-
     def test_get_names_what_is_wrong_and_fetches_the_rest(self):
         self.origin()
         self.twin("blob-07")
