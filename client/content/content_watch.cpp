@@ -92,6 +92,7 @@ std::optional<FileStamp> ContentWatch::stamp(const std::string& path, bool follo
 void ContentWatch::move_to(const std::filesystem::path& new_root,
                            const std::function<bool(const std::string&)>& stays) {
     root_ = new_root.string();
+    expect_new_ctimes();
     for_each_index(files_.size(), [&](std::size_t at) {
         if (stays(files_[at].path)) files_[at].stamp = stamp(on_disk(files_[at]));
     });
@@ -99,9 +100,10 @@ void ContentWatch::move_to(const std::filesystem::path& new_root,
 
 void ContentWatch::extend_back_to(const ContentWatch& earlier) {
     auto next = earlier.files_.begin();
-    for (File& file : files_) {
+    for (File& file : std::span(files_).first(marked_)) {
         if (next == earlier.files_.end() || next->path != file.path) continue;
-        if (next->stamp && (!file.stamp || file.stamp->size_and_time() != next->stamp->size_and_time()))
+        if (next->stamp && !(earlier.expects_new_ctimes_ && file.stamp &&
+                             file.stamp->size_and_time() == next->stamp->size_and_time()))
             file.stamp = next->stamp;
         ++next;
     }
@@ -120,6 +122,13 @@ std::string ContentWatch::changed(std::size_t most, bool with_empty) {
         if (now != file.stamp) return fmt::format("{} {}", on_disk(file), what_happened(file.stamp, now));
     }
     return {};
+}
+
+std::int64_t ContentWatch::last_change_ns() const {
+    std::int64_t last = 0;
+    for (const File& file : std::span(files_).first(marked_))
+        if (file.stamp) last = std::max(last, file.stamp->changed_ns);
+    return last;
 }
 
 std::uint64_t ContentWatch::mark() const {

@@ -43,7 +43,9 @@ class ContentWatch {
     /// Prepares for a rename of the files to `new_root`. Where `stays` holds for a path, the file that is
     /// already there is watched instead.
     void move_to(const std::filesystem::path& new_root, const std::function<bool(const std::string&)>& stays);
-    /// Makes changed() also report the files that have another size or mtime than at the start of `earlier`.
+    /// This process is about to rename the files or to change their modes.
+    void expect_new_ctimes() { expects_new_ctimes_ = true; }
+    /// Makes changed() also report the files that have changed since the start of `earlier`.
     /// @param earlier  has some or all of the same files, in the same order
     void extend_back_to(const ContentWatch& earlier);
 
@@ -55,6 +57,8 @@ class ContentWatch {
     /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
     /// @param file  counts the manifest's files without padding and symbolic links
     [[nodiscard]] bool is_unchanged(std::size_t file, const std::string& path) const;
+    /// Makes is_unchanged() false for this file.
+    void distrust(std::size_t file) { files_.at(file).stamp.reset(); }
     /// The stamp that this file had at the start.
     [[nodiscard]] const std::optional<FileStamp>& first_stamp(std::size_t file) const {
         return files_.at(file).stamp;
@@ -62,6 +66,8 @@ class ContentWatch {
     /// Of the names, sizes, inodes and times of modification as they were at the start: another one after a
     /// restart says that somebody was there meanwhile. Never 0.
     [[nodiscard]] std::uint64_t mark() const;
+    /// The latest ctime of the files at the start, which mark() leaves out.
+    [[nodiscard]] std::int64_t last_change_ns() const;
     [[nodiscard]] std::size_t files() const { return files_.size(); }
 
   private:
@@ -74,6 +80,7 @@ class ContentWatch {
 
     std::string root_;  ///< a path keeps all its parts beside it, for each torrent
     bool in_snapshot_;
+    bool expects_new_ctimes_ = false;
     std::vector<File> files_;
     std::size_t marked_ = 0;  ///< the first of them; the others are directories
     std::size_t next_ = 0;

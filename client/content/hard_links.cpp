@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdint>
 #include <map>
@@ -56,7 +57,13 @@ class LinkTimes {
             times_[{before.st_dev, before.st_ino}] = {first, nanoseconds_of(after.st_ctim)};
         else
             times_.erase({before.st_dev, before.st_ino});
+        if (after.st_nlink > 0) last_ = std::max(last_, nanoseconds_of(after.st_ctim));
         return 0;
+    }
+
+    std::int64_t last() {
+        const Lock lock(mutex_);
+        return last_;
     }
 
   private:
@@ -72,6 +79,7 @@ class LinkTimes {
     }
 
     Mutex mutex_;
+    std::int64_t last_ SHOAL_GUARDED_BY(mutex_) = 0;
     std::map<std::pair<dev_t, ino_t>, Times> times_ SHOAL_GUARDED_BY(mutex_);
 };
 
@@ -89,6 +97,10 @@ void unlink_entry(const std::filesystem::directory_entry& entry) {
 
 std::optional<FileStamp> content_stamp(const std::string& path, bool follow) {
     return LinkTimes::instance().stamp(path, follow);
+}
+
+std::int64_t last_link_ns() {
+    return LinkTimes::instance().last();
 }
 
 int add_hard_link(const std::string& from, const std::string& to) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -15,6 +16,9 @@ namespace shoal::client {
 /// Like stamp_of(), but with the device, and with the ctime from before this process's own link operations.
 /// @param follow  describe the target of a symbolic link
 std::optional<FileStamp> content_stamp(const std::string& path, bool follow = false);
+
+/// Returns the latest ctime that this process has caused by these functions, or 0.
+std::int64_t last_link_ns();
 
 /// Makes `to` another name of the file that `from` leads to. Returns 0 or errno.
 int add_hard_link(const std::string& from, const std::string& to);

@@ -49,6 +49,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/state_saver.cpp
   torrents/swarm_engine.cpp
   torrents/torrent.cpp
+  torrents/torrent_copies.cpp
   torrents/torrent_merger.cpp
   torrents/torrent_outcomes.cpp
   torrents/torrent_registry.cpp

@@ -70,7 +70,8 @@ std::vector<HookResult> HookRunner::collect(TimePoint now) {
         result.output += running.process.read_output();
         if (result.output.size() > kMaxOutput) result.output.erase(0, result.output.size() - kMaxOutput);
         if (!exited && now < running.deadline) return false;
-        running.process.signal(SIGKILL);  // also ends what it has left in the background
+        // A hook that has ended may have started a service.
+        if (!exited) running.process.signal(SIGKILL);
         result.timed_out = !exited;
         result.exit_code = running.process.wait();
         results.push_back(std::move(result));

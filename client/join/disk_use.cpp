@@ -14,6 +14,7 @@
 #include "client/receive/update/directories.hpp"
 #include "client/remote/mirror_calls.hpp"
 #include "client/remote/torrent_calls.hpp"
+#include "client/send/local_copy.hpp"
 #include "client/send/user_cache.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
@@ -107,13 +108,11 @@ void add_caches(std::vector<StoredItem>& items) {
         if (entry.is_symlink() || !entry.path().filename().string().starts_with("shoal-download-") ||
             !exists(entry.path() / "lock"))
             continue;
-        const auto is_unused = [path = entry.path()](bool remove) {
-            const FileLock lock(path / "lock", 0600);
-            if (remove && lock.state() == FileLock::State::kHeld) delete_all(path);
-            return lock.state() == FileLock::State::kHeld;
-        };
-        items.push_back({"cache", entry, 0, is_unused(false) ? "" : "a command uses it",
-                         std::bind_front(is_unused, true)});
+        const bool is_locked = FileLock(entry.path() / "lock", 0600).state() != FileLock::State::kHeld;
+        const char* const obstacle = is_locked                     ? "a command uses it"
+                                     : LocalCopy::is_served(entry) ? "a published release is served from it"
+                                                                   : "";
+        items.push_back({"cache", entry, 0, obstacle, std::bind_front(LocalCopy::try_remove, entry.path())});
     }
 }
 

@@ -135,9 +135,13 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
                         : find_unchanged_files(files, staged, path(), options.progress);
     UpdatePlan plan = plan_update({""}, {});
     std::optional<RepairPlan> repair;
-    if (record_.is_repair() && is_there(path()))
+    if (record_.is_repair() && is_there(path())) {
         repair = whole ? plan_repair(staged, path(), unchanged, options.superseded)
                        : plan_file_repair(staged, path(), unchanged, paths_of(files));
+        if (!options.is_undisturbed) repair->keep_replaced(path(), options.superseded);
+    } else if (whole && !options.unlisted_beside.empty() && replaces_directory(manifest, record_)) {
+        repair = plan_exact_repair(staged, path(), unchanged);
+    }
     if (whole && old != OldContent::kRefuse && is_there(path())) {
         plan = repair ? repair->update : plan_exact_update(staged, path(), unchanged);
         plan.keeps_old = old == OldContent::kKeep;
@@ -155,8 +159,9 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
     });
     if (options.before_rename) options.before_rename();
     if (repair) {
-        staging.keep_stray_files(record_.name);
-        begin_repair(*repair, path(), staging.next_extra());
+        if (record_.is_repair()) staging.keep_stray_files(record_.name);
+        begin_repair(*repair, path(), options.unlisted_beside.empty() ? path() : options.unlisted_beside,
+                     staging.next_extra());
     }
     if (!whole)
         staging.deliver_files(record_.name, paths_of(files), old, unchanged, [&] {

@@ -34,8 +34,7 @@ std::string identity_digest(const std::string& identity) {
 bool remove_locked_copy(const fs::path& directory) {
     std::error_code error;
     ContentSnapshot::remove_leftovers(directory / "files", [](const fs::path&) { return true; });
-    for (const std::string& name : names_in(directory / "files"))
-        if (ContentSnapshot::is_folder(directory / "files" / name)) return false;
+    if (LocalCopy::is_served(directory)) return false;
     // The lock goes last, because a waiting process then takes the directory.
     for (const char* name : {"state", "files", "lock"}) fs::remove_all(directory / name, error);
     fs::remove(directory, error);
@@ -101,6 +100,12 @@ bool LocalCopy::try_remove(const fs::path& directory) {
     const bool unused =
         lock.state() == FileLock::State::kHeld || lock.state() == FileLock::State::kUnsupported;
     return unused && lock.is_at(directory / "lock") && remove_locked_copy(directory);
+}
+
+bool LocalCopy::is_served(const fs::path& directory) {
+    return std::ranges::any_of(names_in(directory / "files"), [&](const std::string& name) {
+        return ContentSnapshot::is_folder(directory / "files" / name);
+    });
 }
 
 void LocalCopy::load_state() {

@@ -58,6 +58,8 @@ class LocalCopy {
 
     /// Deletes the directory of another copy, unless that is in use.
     static bool try_remove(const std::filesystem::path& directory);
+    /// Whether a published release is served from a snapshot in the directory.
+    static bool is_served(const std::filesystem::path& directory);
 
   private:
     void load_state();

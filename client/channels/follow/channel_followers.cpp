@@ -12,15 +12,10 @@
 #include "client/channels/follow/follow_options.hpp"
 #include "client/channels/follow/host_summary.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
-#include "client/content/existing_content.hpp"
-#include "client/content/file_copy.hpp"
-#include "client/receive/staging/finish_tree.hpp"
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
-#include "common/posix/current_umask.hpp"
 #include "common/posix/lost_writes.hpp"
-#include "manifest/manifest.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -462,41 +457,6 @@ void ChannelFollowers::stop_hook(const Follower& follower) {
 void ChannelFollowers::write_out(const Follower& follower, const fs::path& folder) {
     of(follower).file_job = ++last_job_;
     jobs_.start(last_job_, [folder](const client::FileJobs::Stopped&) { flush_existing(folder); });
-}
-
-void ChannelFollowers::copy(const Follower& follower, const std::string& manifest, const fs::path& from,
-                            const fs::path& to) {
-    of(follower).file_job = ++last_job_;
-    jobs_.start(last_job_, [manifest, from, to](const client::FileJobs::Stopped& stopped) {
-        const auto go_on = [&](const manifest::CreateProgress&) { return !stopped(); };
-        const manifest::Manifest facts = manifest::parse_manifest(manifest, "the release");
-        const ReleaseFolders folders(to.parent_path().parent_path());
-        const std::string release = to.parent_path().filename().string();
-        folders.make_writable(release);  // of an attempt that was cut off
-        const auto difference = [&] {
-            return client::difference(manifest, facts, to, manifest::Match::kBytes, go_on);
-        };
-        // A copy whose bytes are intact may be in use, so it is repaired where it is.
-        if (!difference().empty()) {
-            delete_all(to);
-            client::require_space_for_copy(facts, to);
-            client::protect_directory(facts, to.parent_path());
-            client::copy_content(facts, from, to, go_on);
-            if (const std::string differs = difference(); !differs.empty())
-                throw Error(ExitCode::kMismatch, from.string(), differs,
-                            "it was changed since it was published");
-        }
-        for (const std::string& extra : manifest::extra_paths(facts, to)) delete_all(to / extra);
-        for (const manifest::FileDifference& other :
-             manifest::compare_tree(facts, to, manifest::Match::kTree))
-            if (other.state != manifest::FileState::kWrongMode) delete_all(to / other.path);
-        client::finish_tree(facts, to, manifest::Match::kExact);
-        if (!facts.private_paths.empty())
-            fs::permissions(to.parent_path(), fs::perms::all & ~static_cast<fs::perms>(current_umask()),
-                            fs::perm_options::add);
-        folders.make_read_only(release);
-        flush_written(to.parent_path());
-    });
 }
 
 void ChannelFollowers::delete_later(const fs::path& folder) {

@@ -132,8 +132,6 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void run(const Follower& follower, HookJob job) override;
     void stop_hook(const Follower& follower) override;
     void write_out(const Follower& follower, const std::filesystem::path& folder) override;
-    void copy(const Follower& follower, const std::string& manifest, const std::filesystem::path& from,
-              const std::filesystem::path& to) override;
     void delete_later(const std::filesystem::path& folder) override;
 
     Engine& engine_;

@@ -49,8 +49,11 @@ FollowHooks read_hooks(const std::string& text) {
 }
 
 HookJob hook_job(const FollowHooks& hooks, std::string_view event, std::string_view channel,
-                 const LocalRelease& release, const std::filesystem::path& folder) {
+                 const LocalRelease& release, const std::filesystem::path& folder,
+                 const TorrentView& torrent) {
     HookFacts facts;
+    facts.size = torrent.size;
+    facts.downloaded = torrent.downloaded;
     facts.event = event;
     facts.name = std::filesystem::path(release.root).filename().string();
     facts.hash = release.hash;

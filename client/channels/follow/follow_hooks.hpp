@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "client/channels/follow/local_releases.hpp"
+#include "client/daemon/api/torrent_view.hpp"
 #include "client/hooks/hook_runner.hpp"
 
 namespace shoal::daemon {
@@ -30,7 +31,8 @@ FollowHooks read_hooks(const std::string& text);
 /// @param event   "check", "switch" or "health": the program is told so
 /// @param folder  the channel's
 HookJob hook_job(const FollowHooks& hooks, std::string_view event, std::string_view channel,
-                 const LocalRelease& release, const std::filesystem::path& folder);
+                 const LocalRelease& release, const std::filesystem::path& folder,
+                 const TorrentView& torrent);
 
 /// Why a program did not say yes, with its own last line; empty: it did.
 std::string refusal_of(const HookResult& result);

@@ -132,6 +132,8 @@ void Follower::step() {
         }
         const auto goal = assignment().goal();
         const LocalRelease* const release = goal ? record_.releases.find(*goal) : nullptr;
+        awaits_check_ = release != nullptr && release != kept_.current() && kept_.awaits_check(*release);
+        if (awaits_check_) return;
         const bool damaged =
             release != nullptr && !release->adopted && kept_.was_changed(*release) && may_repair(*release);
         ended = perform(next_action(assignment(), {kept_.current(), damaged}, !hooks().check.empty()));
@@ -454,7 +456,7 @@ void Follower::tick() {
         if (!trouble_.empty() || kept_.was_replaced()) return go_on();
         guarded([this] { inspect(); });
     }
-    if (fetch_.asks_again(now)) guarded([this] { step(); });
+    if (fetch_.asks_again(now) || std::exchange(awaits_check_, false)) guarded([this] { step(); });
     if (!hooks_.is_busy() && trouble_.empty() && !kept_.was_replaced()) guarded([&] { keep_reserve(now); });
     // While a program runs it can wait: a full disk must not end that. After trouble go_on() does it.
     if (unsaved_ && !hooks_.is_busy() && trouble_.empty()) guarded([this] { save(); });

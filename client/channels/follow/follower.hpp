@@ -162,6 +162,7 @@ class Follower {
     ReleaseHooks hooks_;
     SpaceShortage space_;
     bool obtaining_ = false;
+    bool awaits_check_ = false;                  ///< of the files of the release that is to become current
     std::optional<channel::ReleaseName> begun_;  ///< superseded, but switched to before the head's release
     bool previous_rejected_ = false;             ///< see Assignment
     bool unserved_ = false;                      ///< the same

@@ -30,10 +30,6 @@ class FollowerCalls {
     virtual void stop_hook(const Follower& follower) = 0;
     /// Through to the disk. written_out()
     virtual void write_out(const Follower& follower, const std::filesystem::path& folder) = 0;
-    /// Content that is on this machine already, for a release: read-only, and through to the disk.
-    /// written_out()
-    virtual void copy(const Follower& follower, const std::string& manifest,
-                      const std::filesystem::path& from, const std::filesystem::path& to) = 0;
     virtual void delete_later(const std::filesystem::path& folder) = 0;
 };
 

@@ -167,19 +167,24 @@ void KeptReleases::switch_to(const LocalRelease& release) {
 }
 
 std::optional<TorrentNumber> KeptReleases::torrent_of(const LocalRelease& release) const {
-    const auto torrent = engine_.find(release.hash);
-    if (!torrent || engine_.view(*torrent).folder != folders_.path(release.folder)) return {};
-    return torrent;
+    return engine_.find_in(release.hash, folders_.path(release.folder));
 }
 
 bool KeptReleases::was_changed(const LocalRelease& release) const {
     if (!release.complete) return false;
     std::error_code error;
     if (!std::filesystem::exists(folders_.path(release.root), error)) return true;
-    if (const auto torrent = torrent_of(release)) return needs_repair(engine_.view(*torrent));
-    // A release that was published on this machine is a copy, which no torrent watches.
-    const auto original = engine_.find(release.hash);
-    return original && !engine_.has_same_tree(*original, folders_.path(release.root).string());
+    const auto torrent = torrent_of(release);
+    return !torrent || needs_repair(engine_.view(*torrent));
+}
+
+bool KeptReleases::awaits_check(const LocalRelease& release) {
+    const auto torrent = release.complete ? torrent_of(release) : std::nullopt;
+    if (!torrent) return false;
+    engine_.compare_stamps(*torrent);
+    const TorrentState state = engine_.view(*torrent).state;
+    return !was_changed(release) && (state == TorrentState::kCheckWaiting ||
+                                     state == TorrentState::kChecking || state == TorrentState::kSeedWaiting);
 }
 
 std::string KeptReleases::damage() const {
@@ -232,14 +237,23 @@ bool KeptReleases::may_be_needed(const LocalRelease& release) const {
 
 bool KeptReleases::is_in_use(const LocalRelease& release) {
     return release.complete &&
-           (readers_.is_in_use(release.target(), engine_.steady_now()) ||
+           (engine_.has_source_below(folders_.path(release.folder)) ||
+            readers_.is_in_use(release.target(), engine_.steady_now()) ||
             readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.steady_now()));
 }
 
 bool KeptReleases::tidy(std::size_t keep, const Wanted& wanted) {
     constexpr std::size_t kMaxExtraReleases = 100;
+    std::vector<channel::ReleaseName> spare = record_.releases.spare(keep, current(), wanted);
+    // Nothing repairs an older release that the disk has damaged, and a rollback would download it anyway.
+    for (const LocalRelease& release : record_.releases.all()) {
+        const auto torrent = release.complete ? torrent_of(release) : std::nullopt;
+        if (torrent && !engine_.view(*torrent).damage.empty() && !wanted(release.name) &&
+            !folders_.is_current(release.target()) && std::ranges::count(spare, release.name) == 0)
+            spare.push_back(release.name);
+    }
     bool any = false;
-    for (const channel::ReleaseName& name : record_.releases.spare(keep, current(), wanted)) {
+    for (const channel::ReleaseName& name : spare) {
         const LocalRelease& release = *record_.releases.find(name);
         if (release.complete && record_.releases.all().size() <= keep + kMaxExtraReleases &&
             may_be_needed(release))
@@ -310,7 +324,7 @@ std::optional<channel::Package> KeptReleases::own_package(const LocalRelease& re
 
 std::string KeptReleases::package(const channel::Sha256& digest) const {
     const LocalRelease* const release = record_.releases.with_digest(digest);
-    const auto torrent = release == nullptr ? std::nullopt : engine_.find(release->hash);
+    const auto torrent = release == nullptr ? std::nullopt : torrent_of(*release);
     if (!torrent || needs_repair(engine_.view(*torrent))) return {};  // a rollback to it might find no copy
     // A manifest that came from peers lacks the chunk index.
     const auto own = own_package(*release, channel::ChunkIndexIs::kRequired);

@@ -58,8 +58,11 @@ class KeptReleases {
     void switch_to(const LocalRelease& release);
     [[nodiscard]] std::optional<TorrentNumber> torrent_of(const LocalRelease& release) const;
     /// Has somebody written to its files since it was complete, or removed them? So it looks too where we
-    /// were killed while it went.
+    /// were killed while it went, and where no torrent watches it.
     [[nodiscard]] bool was_changed(const LocalRelease& release) const;
+    /// Compares the stamps of all its files. Returns whether was_changed() must wait for the result of a
+    /// check.
+    [[nodiscard]] bool awaits_check(const LocalRelease& release);
     /// Returns TorrentView::damage of the current release, until that has been repaired.
     [[nodiscard]] std::string damage() const;
     /// With Placement::kExchange, checks whether `current` differs from the release that it shows.

@@ -184,24 +184,8 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     if (request.reuse.empty() && start != nullptr && start->complete &&
         fs::exists(folders.path(start->root), error))
         request.reuse = folders.path(start->root).string();
-    const AddResult added = calls_.engine().add(request);
-    const TorrentView torrent = calls_.engine().view(added.number);
-    if (torrent.folder == request.folder)
-        state_ = Fetching{release.name, added.number};
-    else
-        copy_from(torrent, release, request.manifest);
+    state_ = Fetching{release.name, calls_.engine().add(request).number};
     return false;
-}
-
-void ReleaseFetch::copy_from(const TorrentView& other, const LocalRelease& release,
-                             const std::string& manifest) {
-    if (other.left != 0 || other.done_at == 0 || manifest.empty())
-        throw Error(ExitCode::kFailed, other.name,
-                    fmt::format("the daemon has it already, as {} in {}, and {}", other.number, other.folder,
-                                manifest.empty() ? "no tracker has its manifest" : "it is not complete"),
-                    "it will be copied from there once that is resolved");
-    state_ = WritingOut{release.name};
-    calls_.copy(follower_, manifest, fs::path(other.folder) / other.name, kept_.folders().path(release.root));
 }
 
 bool ReleaseFetch::look() {

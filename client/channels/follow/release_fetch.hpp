@@ -112,8 +112,6 @@ class ReleaseFetch {
 
     bool fetch_package(channel::Package package, const std::string& content);
     bool fetch(const LocalRelease& release, AddRequest request);
-    /// Somebody else's torrent of the daemon has the very content, in another place.
-    void copy_from(const TorrentView& other, const LocalRelease& release, const std::string& manifest);
     /// Puts into trouble() why nothing has arrived for a while.
     void watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now);
     void fetched(const channel::ReleaseName& name, TorrentNumber torrent);

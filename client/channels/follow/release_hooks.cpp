@@ -24,7 +24,11 @@ void ReleaseHooks::run(std::string_view event, const channel::ReleaseName& name)
     if (release == nullptr) return;
     release_ = name;
     if (event == "health") health_.start(calls_.engine().steady_now());
-    calls_.run(follower_, hook_job(options_, event, channel_, *release, record_.folder));
+    const Engine& engine = calls_.engine();
+    const auto torrent =
+        engine.find_in(release->hash, std::filesystem::path(record_.folder) / release->folder);
+    calls_.run(follower_, hook_job(options_, event, channel_, *release, record_.folder,
+                                   torrent ? engine.view(*torrent) : TorrentView()));
 }
 
 void ReleaseHooks::stop() {

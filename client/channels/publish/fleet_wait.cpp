@@ -187,7 +187,9 @@ void FleetWait::require_no_failure() {
 
 WaveProgress FleetWait::assess(const std::vector<HostStatus>& hosts) const {
     WaveProgress progress =
-        progress_of(hosts, wave_, control_.root().name, change_.assigned(), change_.sequence, since_);
+        progress_of(hosts, wave_, control_.root().name, change_.assigned(), change_.sequence, since_,
+                    change_.action == channel::Change::Action::kRollback ||
+                        change_.state == channel::Change::State::kUndone);
     apply_max_unavailable(progress, wave_, unavailable_);
     return progress;
 }

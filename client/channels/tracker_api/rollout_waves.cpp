@@ -148,7 +148,7 @@ std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,
 
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
                          std::string_view channel, const channel::ReleaseName& release, std::int64_t sequence,
-                         std::int64_t since) {
+                         std::int64_t since, bool returns) {
     WaveProgress progress;
     const bool staged = channel::is_for_nobody(wave);
     std::set<std::string> unused(wave.labels.begin(), wave.labels.end());
@@ -159,7 +159,9 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
             labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);
             unused.erase(label);
         }
-        if (host.seen_at < since && !labelled && (release.number == 0 || host.current != release.number)) {
+        const bool has_switched =
+            release.number != 0 && host.current == release.number && (!returns || host.sequence >= sequence);
+        if (host.seen_at < since && !labelled && !has_switched) {
             progress.skipped.push_back(host);
             continue;
         }

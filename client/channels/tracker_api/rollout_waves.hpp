@@ -63,9 +63,10 @@ struct WaveProgress {
 /// @param sequence  of the wave's head: what a host said before it heard of that does not count
 /// @param since     hosts that were last heard before then are skipped, unless they have a label of the wave
 ///                  or use its release
+/// @param returns   to an earlier release, which a host may still use because it never got a later one
 WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wave& wave,
                          std::string_view channel, const channel::ReleaseName& release, std::int64_t sequence,
-                         std::int64_t since);
+                         std::int64_t since, bool returns = false);
 
 /// Moves healthy hosts that have not reported, or not passed their health program, since `at` to the missing
 /// ones: they may have died too recently to be silent.

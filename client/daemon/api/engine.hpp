@@ -34,8 +34,8 @@ struct TorrentChange {
 struct AddRequest {
     std::string manifest;  ///< the bytes of a .torrent, not yet judged
     std::string magnet;
-    /// A source must be complete in `folder`. It replaces a torrent with the same hash, except an intact
-    /// release.
+    /// A source must be complete in `folder`. It replaces a torrent with the same hash, unless that is a
+    /// release. Each release is a copy of its own.
     TorrentRole role = TorrentRole::kDownload;
     std::string folder;          ///< absolute; empty: the session's
     std::optional<bool> paused;  ///< without: as the session says
@@ -103,8 +103,11 @@ class Engine {
     [[nodiscard]] virtual std::vector<int> availability(TorrentNumber torrent) const = 0;
     /// The path of a file with its manifest, which is written for whoever asks; empty where there is none.
     [[nodiscard]] virtual std::string torrent_file(TorrentNumber torrent) const = 0;
-    /// Does a copy of the content at `path` have exactly the manifest's tree? Its bytes are not read.
-    [[nodiscard]] virtual bool has_same_tree(TorrentNumber torrent, const std::string& path) const = 0;
+    /// Finds the copy of a torrent that is in this directory and is not a source.
+    [[nodiscard]] virtual std::optional<TorrentNumber> find_in(std::string_view hash,
+                                                               const std::string& folder) const = 0;
+    /// Whether a published source is served from this directory or from below it.
+    [[nodiscard]] virtual bool has_source_below(const std::string& folder) const = 0;
     /// Removed within the last minute.
     [[nodiscard]] virtual std::vector<TorrentNumber> recently_removed() const = 0;
     /// Of the system clock, seconds since 1970. It is for timestamps and expiry dates, and may jump.
@@ -130,6 +133,8 @@ class Engine {
     virtual void relocate(TorrentNumber torrent, const std::string& folder, bool move) = 0;
     /// Its complete content was touched, not changed, by who says so: it is not read again for that.
     virtual void content_touched(TorrentNumber torrent) = 0;
+    /// Compares the stamps of all its files now, and starts a check if one has changed.
+    virtual void compare_stamps(TorrentNumber torrent) = 0;
     /// Waits for the disk where content was delivered since, whose hidden folders wait for it, and removes
     /// them. @return whether there was any
     virtual bool flush_delivered() = 0;

@@ -104,7 +104,7 @@ struct TorrentView : TorrentProperties {
     bool has_metadata = true;   ///< false: a magnet link that waits for its info dictionary
     bool is_private = false;
     bool stalled = false;
-    bool check_failed = false;      ///< an error has stopped it while its files were unverified
+    bool check_failed = false;      ///< it was stopped while its files were unverified
     bool delivered = false;         ///< all wanted files are complete and at their final path
     std::uint64_t size = 0;         ///< of all the content
     std::uint64_t size_wanted = 0;  ///< of the files that are to be downloaded

@@ -209,6 +209,7 @@ std::string write_record(const TorrentRecord& record) {
     if (!record.hard_links) write("hard_links", false);
     // In hex: JSON's numbers would be rounded by others who write this.
     write("content_mark", fmt::format("{:x}", record.content_mark));
+    if (record.content_ctime > 0) write("content_ctime", fmt::format("{:x}", record.content_ctime));
     write("pieces", record.have.size());
     write("have", encode_base64(pack_bits(record.have)));
     write("swarm_state", encode_base64(record.swarm_state));
@@ -235,9 +236,13 @@ TorrentRecord read_record(const std::string& text) {
         read("role", record.role, {.optional = true, .max = 2});
         read("first", record.first, kOptional);
         read("hard_links", record.hard_links, kOptional);
-        const auto mark = parse_number<std::uint64_t>(document.value("content_mark", "0"), 16);
-        if (!mark) throw damaged("content_mark", "is not a hexadecimal number");
-        record.content_mark = *mark;
+        const auto hexadecimal = [&](const char* name) {
+            const auto number = parse_number<std::uint64_t>(document.value(name, "0"), 16);
+            if (!number) throw damaged(name, "is not a hexadecimal number");
+            return *number;
+        };
+        record.content_mark = hexadecimal("content_mark");
+        record.content_ctime = static_cast<std::int64_t>(hexadecimal("content_ctime"));
         record.have = have_from(read);
         record.swarm_state = decoded(document.at("swarm_state"), "swarm_state");
         if (document.contains("staged_files"))

@@ -35,6 +35,7 @@ struct TorrentRecord : TorrentProperties, client::DestinationRecord {
     bool hook_owed = false;  ///< it is done, and the hook that is to hear of that has not ended yet
     std::vector<std::vector<std::string>> trackers;  ///< edited ones; empty: the manifest's
     std::uint64_t content_mark = 0;  ///< of complete content in its place, see ContentWatch; 0: none
+    std::int64_t content_ctime = 0;  ///< in nanoseconds; a later one shows a change. 0: unknown
     std::vector<bool> have;          ///< one element a piece
     std::string swarm_state;         ///< opaque, of the session
     std::string staged_files;        ///< an encoded ResumeRecord that goes with `have`; may be empty

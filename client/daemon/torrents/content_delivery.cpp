@@ -155,9 +155,13 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts,
     }
     if (awaits_comparison(torrent, facts, flushing)) return false;
     if (flushing.comparison && flushing.comparison->done) options.unchanged = &flushing.comparison->unchanged;
-    if (torrent.record.is_repair()) options.superseded = parts_.places.files_of_other_owners(torrent);
+    if (torrent.record.is_repair()) {
+        options.superseded = parts_.places.files_of_other_owners(torrent);
+        options.is_undisturbed = ContentPlaces::has_verified_stamps(torrent, facts);
+    }
+    if (torrent.record.role == TorrentRole::kRelease) options.unlisted_beside = torrent.record.folder;
     options.after_rename = [&](client::ContentWatch verified) {
-        torrent.delivered_files = std::make_unique<client::ContentWatch>(std::move(verified));
+        torrent.first_stamps = std::make_unique<client::ContentWatch>(std::move(verified));
     };
     return torrent.transfer.deliver(facts, std::move(options));
 }

@@ -21,6 +21,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (const Torrent* const source =
             move && !torrent.record.is_staged() ? parts_.places.source_at(torrent) : nullptr)
         throw source_is_read_only(*source);
+    if (torrent.is<Standby>() && move) starter_.join_instead(torrent);
     const bool found_no_room = !torrent.transfer.is_joined() && torrent.trouble == TroubleKind::kLocal &&
                                torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
     if (found_no_room && torrent.record.is_staged() && move) {
@@ -29,7 +30,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
         starter_.join(torrent);
     }
     if (!torrent.has_metadata ||
-        (!torrent.transfer.is_joined() && !torrent.record.is_displaced() && !torrent.is_source()))
+        (move && !torrent.transfer.is_joined() && !torrent.record.is_displaced() && !torrent.is_source()))
         throw Error(ExitCode::kUsage, torrent.record.name, "has no content yet");
     if (torrent.record.is_displaced() && move)
         throw Error(ExitCode::kUsage, torrent.destination.path().string(),
@@ -37,23 +38,21 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (const fs::path place = fs::path(folder) / torrent.record.name;
         torrent.is_source() && !client::is_there(place))
         throw file_error(place.string(), ENOENT);
+    if (torrent.record.is_staged() && !move && !client::is_there(fs::path(folder) / torrent.record.name))
+        throw Error(ExitCode::kUsage, torrent.record.name,
+                    "is still being downloaded, and is not in " + folder,
+                    "wait until it is done, or move it");
     const std::string made = client::first_missing(folder).string();
     make_directories(folder);
-    if (torrent.record.is_staged() && !move)
-        throw Error(ExitCode::kUsage, torrent.record.name, "is still being downloaded",
-                    "wait until it is done");
     torrent.edited_at = parts_.clock();
     parts_.staging.remove_spares();
     if (!move) {
         starter_.leave(torrent);
-        if (torrent.record.is_displaced() || torrent.is_source()) torrent.clear_error();
+        if (const auto staging = torrent.destination.exchange_staging()) staging->remove_if_unused();
         torrent.record.folder = folder;
         parts_.torrents.place_changed(torrent);
         torrent.record.made_folder = made;
-        torrent.destination.start_over(torrent.is_source());
-        // At once, and without the bits: nobody knows yet what is there.
-        parts_.saver.write_without_pieces(torrent);
-        return starter_.join(torrent);
+        return starter_.look_at_destination(torrent);
     }
     if (const fs::path place = fs::path(folder) / torrent.record.name; client::is_there(place))
         throw Error(ExitCode::kUsage, place.string(), "is there already", "move it away");
@@ -107,6 +106,7 @@ void ContentMover::resumed_move_ended(Torrent& torrent, const std::exception_ptr
     // Nobody watched it on its way: all of it is read again.
     record.have = {};
     record.content_mark = 0;
+    record.content_ctime = 0;
     parts_.torrents.place_changed(torrent);
     parts_.store.save(record);
     starter_.join(torrent);

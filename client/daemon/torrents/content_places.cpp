@@ -10,6 +10,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
+#include "client/content/hard_links.hpp"
 #include "client/receive/staging/link_check.hpp"
 #include "client/receive/stored_destination.hpp"
 #include "client/swarm/torrent_spec.hpp"
@@ -61,7 +62,10 @@ const Torrent* ContentPlaces::source_at(const Torrent& torrent) const {
 
 void ContentPlaces::require_replaceable(const Torrent& torrent) const {
     if (!client::is_there(torrent.destination.path())) return;
-    if (const Torrent* const source = source_at(torrent)) throw source_is_read_only(*source);
+    // A release that was published from where it is may be restored.
+    if (const Torrent* const source = source_at(torrent);
+        source != nullptr && (source == &torrent || source->record.hash != torrent.record.hash))
+        throw source_is_read_only(*source);
     torrent.destination.require_replaceable(true);
 }
 
@@ -175,6 +179,10 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     torrents_.place_changed(torrent);
     if (torrent.is_source() && !client::is_there(destination.path()))
         throw file_error(destination.path().string(), ENOENT);
+    if (record.role == TorrentRole::kDownload && record.done_at != 0 && !record.is_staged() &&
+        !client::is_there(destination.path()) && !destination.wanted(facts).files.empty())
+        throw Error(ExitCode::kFileSystem, destination.path().string(), "is missing",
+                    "mount its disk, or 'shoal resume' it to download it again", ENOENT);
     const auto save = [&] {
         record.have.clear();
         store_.save(record);
@@ -192,15 +200,23 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     }
     const bool was_unverified = record.is_unverified();
     if (client::reconcile_pieces(destination, facts, torrent.match(), spec.have, record.done_at != 0,
-                                 [&] { return other_owner(torrent) != nullptr; })) {
+                                 [&] { return other_owner(torrent) != nullptr; }) &&
+        !torrent.watch) {
         const std::uint64_t mark = record.content_mark;
+        const std::int64_t ctime = record.content_ctime;
+        const bool was_just_read = torrent.first_stamps != nullptr;
         start_watch(torrent, facts);
-        torrent.trusted_by_mark = true;
-        // The mark shows writes while the daemon was not running, but not modes, links and extra files.
+        torrent.trusted_by_mark = ctime == 0 && !was_just_read;
+        // These show writes while the daemon was not running, but not links and extra files.
         if ((mark != 0 && mark != record.content_mark) ||
+            (ctime != 0 && torrent.watch->last_change_ns() > ctime) ||
             (record.role == TorrentRole::kRelease &&
-             !destination.compare_tree(facts, torrent.match()).empty()))
+             !destination.compare_tree(facts, torrent.match()).empty())) {
             destination.distrust();
+            torrent.watch.reset();
+            record.content_mark = mark;
+            record.content_ctime = ctime;
+        }
     }
     if (record.is_unverified() != was_unverified) saver_.touch(torrent);
     std::error_code error;
@@ -210,7 +226,10 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
                                                      : client::any_set(spec.have);
     spec.hold = record.is_unverified();
     spec.check = spec.hold || (exists && !known);
-    if (spec.check) torrent.activity.state = Torrent::State::kCheckWaiting;
+    if (spec.check) {
+        torrent.activity.state = Torrent::State::kCheckWaiting;
+        stamp_before_check(torrent);
+    }
     if (!client::all_set(spec.have) && !spec.hold) {
         if (const auto link = destination.find_link(facts)) throw client::link_error(*link);
     }
@@ -221,17 +240,53 @@ void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& fact
     torrent.watch =
         std::make_unique<client::ContentWatch>(torrent.destination.wanted(facts), torrent.destination.path(),
                                                torrent.record.role == TorrentRole::kRelease);
-    if (const auto delivered = std::move(torrent.delivered_files)) torrent.watch->extend_back_to(*delivered);
+    if (const auto first = std::move(torrent.first_stamps)) torrent.watch->extend_back_to(*first);
     torrent.last_watch.reset();
     torrent.damage.clear();
     torrent.trusted_by_mark = false;
-    const std::uint64_t now = torrent.watch->mark();
-    if (std::exchange(torrent.record.content_mark, now) != now) saver_.touch(torrent);
+    TorrentRecord& record = torrent.record;
+    const std::uint64_t mark = torrent.watch->mark();
+    const std::int64_t ctime = std::max(torrent.watch->last_change_ns(), client::last_link_ns());
+    if (mark != record.content_mark || ctime > record.content_ctime) saver_.touch(torrent);
+    if (std::exchange(record.content_mark, mark) != mark || ctime > record.content_ctime)
+        record.content_ctime = ctime;
+}
+
+void ContentPlaces::stamp_before_check(Torrent& torrent) const {
+    const auto facts = torrent.watch || torrent.record.is_staged() ? std::nullopt : facts_of(store_, torrent);
+    if (facts)
+        torrent.first_stamps = std::make_unique<client::ContentWatch>(torrent.destination.wanted(*facts),
+                                                                      torrent.destination.path());
+}
+
+bool ContentPlaces::has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts) {
+    const client::ContentWatch now(torrent.destination.wanted(facts), torrent.destination.path());
+    return now.mark() == torrent.record.content_mark && now.last_change_ns() <= torrent.record.content_ctime;
+}
+
+bool ContentPlaces::has_source_below(const fs::path& directory) const {
+    std::error_code ignored;
+    const std::string prefix = (fs::weakly_canonical(directory, ignored) / "").string();
+    return std::ranges::any_of(torrents_, [&](const auto& one) {
+        return one.second->is_source() &&
+               fs::weakly_canonical(one.second->destination.path(), ignored).string().starts_with(prefix);
+    });
+}
+
+void ContentPlaces::accept_own_links() {
+    const std::int64_t last = client::last_link_ns();
+    if (std::exchange(accepted_link_ns_, last) == last) return;
+    for (const auto& [number, torrent] : torrents_) {
+        if (torrent->record.role != TorrentRole::kRelease || !torrent->watch || !torrent->owns_place())
+            continue;
+        torrent->record.content_ctime = std::max(torrent->record.content_ctime, last);
+        saver_.write_soon(*torrent);
+    }
 }
 
 void ContentPlaces::watch(Torrent& torrent, const manifest::Manifest* facts) {
     const bool settled = torrent.complete() && torrent.owns_place() && torrent.record.done_at != 0 &&
-                         !torrent.record.awaits_files() && torrent.is<Settled>();
+                         !torrent.record.awaits_files() && (torrent.is<Settled>() || torrent.is<Standby>());
     if (!settled) return;
     if (facts != nullptr) return start_watch(torrent, *facts);
     if (const auto stored = facts_of(store_, torrent)) start_watch(torrent, *stored);

@@ -52,6 +52,14 @@ class ContentPlaces {
     /// Corrects the record of a joining torrent by what is on the disk, and sets what the swarm keeps and
     /// checks. Returns whether any content exists.
     bool inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
+    /// Call it before the files at the final path are read, so that the watch notices a write during that.
+    void stamp_before_check(Torrent& torrent) const;
+    /// Whether the files at the final path have the stamps that they had when they were last verified.
+    [[nodiscard]] static bool has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts);
+    /// Whether the content of a source is in this directory, or below it.
+    [[nodiscard]] bool has_source_below(const std::filesystem::path& directory) const;
+    /// Stores that the ctimes up to now are no sign of a change, after this process has linked releases.
+    void accept_own_links();
     /// Starts to watch for changes if the content is complete, in its place and not moving.
     /// @param facts  its manifest, if the caller has parsed it already
     void watch(Torrent& torrent, const manifest::Manifest* facts = nullptr);
@@ -64,6 +72,7 @@ class ContentPlaces {
     StateStore& store_;
     StateSaver& saver_;
     const client::Swarm& swarm_;
+    std::int64_t accepted_link_ns_ = 0;
 };
 
 }  // namespace shoal::daemon

@@ -31,6 +31,15 @@ void ContentVerifier::verify(Torrent& torrent) {
         torrent.verify_after_delivery = true;
         return;
     }
+    if (torrent.record.is_staged() && !torrent.record.may_replace() &&
+        client::is_there(torrent.destination.path()))
+        return starter_.look_at_destination(torrent);
+    if (torrent.is<Standby>()) {
+        if (!torrent.owns_place()) return;  // it is checked when it joins
+        torrent.destination.distrust();
+        torrent.doubt_for_user();
+        return starter_.join(torrent);
+    }
     if (!torrent.transfer.is_joined()) starter_.join(torrent);
     if (!torrent.transfer.is_joined()) return;
     if (!torrent.record.is_unverified() &&
@@ -52,6 +61,7 @@ void ContentVerifier::verify(Torrent& torrent) {
 }
 
 void ContentVerifier::recheck(Torrent& torrent) {
+    parts_.places.stamp_before_check(torrent);
     torrent.begin_recheck();
     parts_.swarm.recheck(torrent.transfer.id());
 }
@@ -62,7 +72,6 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
     torrent.doubt_after_change(seen);
     torrent.destination.distrust();
-    parts_.swarm.hold(torrent.transfer.id());
     // Reading all of a source cannot clear a file that is missing or has another size.
     if (torrent.is_source() && !parts_.places.difference(torrent).empty()) {
         starter_.leave(torrent);
@@ -70,9 +79,11 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
         parts_.saver.touch_soon(torrent);
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
     }
+    parts_.saver.touch_soon(torrent);
+    if (torrent.is<Standby>()) return starter_.join(torrent);
+    parts_.swarm.hold(torrent.transfer.id());
     recheck(torrent);
     torrent.activity.state = Torrent::State::kCheckWaiting;
-    parts_.saver.touch_soon(torrent);
 }
 
 void ContentVerifier::damage_found(Torrent& torrent, const std::string& seen) {
@@ -88,16 +99,18 @@ void ContentVerifier::record_damage(Torrent& torrent, const std::string& seen) {
     torrent.damage = seen;
     torrent.watch.reset();  // the next release must not trust these stamps
     if (torrent.record.role != TorrentRole::kRelease) return;
-    // Other releases of the channel may have hard links to the same file.
+    // Other releases of the channel, and other copies of this one, may have hard links to the same file.
     for (const auto& entry : parts_.torrents) {
         Torrent& other = *entry.second;
         if (&other == &torrent || other.record.role != TorrentRole::kRelease ||
-            other.record.settings.labels != torrent.record.settings.labels)
+            (other.record.settings.labels != torrent.record.settings.labels &&
+             other.record.hash != torrent.record.hash))
             continue;
         parts_.outcomes.guarded(other, [&] {
             if (other.watch && other.owns_place())
                 verify(other);
-            else if (other.record.is_staged() && other.destination.has_linked() && other.is<Settled>())
+            else if (other.record.is_staged() && other.destination.has_linked() && other.is<Settled>() &&
+                     other.transfer.is_joined())
                 starter_.repair(other);
             else if (other.record.is_staged())
                 other.verify_after_delivery = true;
@@ -128,7 +141,7 @@ ContentCheck ContentVerifier::prepare_check(TorrentNumber number) {
     const auto repair = [this, number, path](const std::string& damage) {
         Torrent* const same = parts_.torrents.find(number);
         if (same == nullptr || same->destination.path() != path || same->is<Relocating>()) return false;
-        if (same->owns_place() && same->transfer.is_joined())
+        if (same->owns_place() && (same->transfer.is_joined() || same->is<Standby>()))
             parts_.outcomes.guarded(*same, [&] { damage_found(*same, damage); });
         return true;
     };
@@ -139,7 +152,10 @@ void ContentVerifier::content_touched(Torrent& torrent) {
     const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
     if (const std::string differs = release ? parts_.places.difference(torrent) : ""; !differs.empty())
         return content_changed(torrent, differs);
-    torrent.watch.reset();
+    if (torrent.watch) {
+        torrent.watch->expect_new_ctimes();
+        torrent.first_stamps = std::move(torrent.watch);
+    }
     parts_.places.watch(torrent);
 }
 

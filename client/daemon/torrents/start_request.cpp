@@ -10,7 +10,8 @@ namespace {
 
 /// Returns whether the torrent is neither in the swarm nor on its way into it.
 bool is_out(const Torrent& torrent) {
-    return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>();
+    return !torrent.transfer.is_joined() && !torrent.preparing() && !torrent.is<Queued>() &&
+           !torrent.is<Standby>();
 }
 
 /// Returns whether the torrent may still have to write content. During a delivery, its activity may not yet
@@ -23,6 +24,7 @@ bool may_download(const Torrent& torrent) {
 
 std::vector<std::string> StartRequest::start(Torrent& torrent) {
     discard_stale_state(torrent);
+    if (torrent.is<Standby>() && torrent.trouble == TroubleKind::kLocal) starter_.join_instead(torrent);
     if (is_out(torrent) && !rejoin(torrent)) return {};
     if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
     // It is being copied or is queued, and will start when it joins the swarm.
@@ -40,6 +42,12 @@ void StartRequest::discard_stale_state(Torrent& torrent) {
         // No other torrent owns the destination now. Its files are checked before anything is written.
         torrent.record.have = {};
         torrent.destination.start_over(torrent.is_source());
+    }
+    if (is_out(torrent) && torrent.record.role == TorrentRole::kDownload && torrent.has_metadata &&
+        !torrent.record.is_staged() && !client::is_there(torrent.destination.path())) {
+        torrent.record.have = {};
+        torrent.record.swarm_state = {};
+        torrent.destination.stage();
     }
     // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
     if (torrent.is_source() && torrent.record.is_unverified() && !torrent.checking()) starter_.leave(torrent);

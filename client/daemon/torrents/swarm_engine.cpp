@@ -45,6 +45,7 @@ void SwarmEngine::tick() {
     join_next();
     upkeep_.tick();
     if (ticks_ % parts_.settings.options().save_every == 0) parts_.saver.save_all();
+    parts_.places.accept_own_links();
     // What did not fit into the last round.
     parts_.saver.save_some();
     // A killed process loses at most a second of state.
@@ -57,17 +58,24 @@ void SwarmEngine::tick() {
     parts_.web_seeds.tick();
     rounds_.tick();
     parts_.removals.tick(parts_.clock());
-    if (ticks_ % kReadRetry == 0) resume_releases();
+    if (ticks_ % kReadRetry == 0) resume_readable();
 }
 
-void SwarmEngine::resume_releases() {
+void SwarmEngine::resume_readable() {
     for (const auto& entry : parts_.torrents) {
         Torrent& torrent = *entry.second;
         const bool is_served =
             torrent.is_source() || (torrent.record.role == TorrentRole::kRelease && torrent.owns_place());
-        if (is_served && torrent.record.started && torrent.trouble == TroubleKind::kLocal &&
-            torrent.trouble_reason == TroubleReason::kFileSystem)
+        if (torrent.trouble != TroubleKind::kLocal) continue;
+        if (is_served && torrent.record.started && torrent.trouble_reason == TroubleReason::kFileSystem)
             parts_.outcomes.guarded(torrent, [&] { start(torrent.number()); });
+        else if (torrent.trouble_reason == TroubleReason::kMissing && !torrent.transfer.is_joined() &&
+                 torrent.is<Settled>() && !torrent.record.is_staged() &&
+                 client::is_there(torrent.destination.path()))
+            parts_.outcomes.guarded(torrent, [&] {
+                torrent.clear_error();
+                starter_.join(torrent);
+            });
     }
 }
 
@@ -98,6 +106,7 @@ bool SwarmEngine::join_next() {
     }
     take_flushes();
     starter_.poll_checks();
+    starter_.poll_standby();
     return starter_.join_waiting();
 }
 
@@ -198,7 +207,11 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     torrent.activity_at = parts_.clock();
     parts_.traffic.update(torrent);
     if (torrent.record.is_unverified() && !torrent.rechecking()) verifier_.evaluate_check(torrent);
-    if (!torrent.watch) parts_.places.watch(torrent);
+    if (!torrent.watch) {
+        const bool was_read = torrent.first_stamps != nullptr;
+        parts_.places.watch(torrent);
+        if (was_read) rounds_.check_now(torrent);
+    }
     if (torrent.joining() && activity.state != State::kCheckWaiting) verifier_.joined(torrent);
 }
 
@@ -206,15 +219,7 @@ void SwarmEngine::on(Torrent& torrent, const client::BecameDormant&) {
     parts_.queue.over(torrent);
     torrent.end_run(parts_.clock());
     torrent.tracker_times.clear();
-    client::TorrentActivity& activity = torrent.activity;
-    activity.state = State::kFinished;
-    activity.wanted = activity.wanted_done = activity.done = torrent.size;
-    activity.rate_down = activity.rate_up = 0;
-    activity.peers = activity.seeds = 0;
-    // Their clocks go on from here, see Torrent::seconds_without_news().
-    activity.seconds_seeding = torrent.record.seconds_seeding;
-    activity.seconds_active = activity.seconds_seeding + torrent.record.seconds_downloading;
-    torrent.activity_at = parts_.clock();
+    torrent.show_idle(torrent.size, parts_.clock());
     parts_.traffic.update(torrent);
     if (torrent.joining()) verifier_.joined(torrent);
 }
@@ -390,9 +395,10 @@ void SwarmEngine::rename(TorrentNumber number, const std::string&, const std::st
                 "the content keeps the names of its torrent");
 }
 
-bool SwarmEngine::has_same_tree(TorrentNumber number, const std::string& path) const {
-    const auto facts = facts_of(parts_.store, parts_.torrents.at(number));
-    return !facts || client::tree_difference(*facts, path, manifest::Match::kExact).empty();
+std::optional<TorrentNumber> SwarmEngine::find_in(std::string_view hash, const std::string& folder) const {
+    for (const Torrent* const copy : parts_.torrents.copies_of(hash))
+        if (!copy->is_source() && copy->record.folder == folder) return copy->number();
+    return std::nullopt;
 }
 
 void SwarmEngine::change_session(const SessionChange& change) {

@@ -45,7 +45,10 @@ class SwarmEngine : public Engine {
     void pause_downloads();
     [[nodiscard]] bool flushed() const;
     /// Saves all torrents that changed, in the background; `saved` tells when that is over.
-    void save_all() { parts_.saver.save_all(); }
+    void save_all() {
+        parts_.places.accept_own_links();
+        parts_.saver.save_all();
+    }
     void continue_saving() { parts_.saver.save_some(); }
     [[nodiscard]] bool saved() const { return parts_.saver.idle(); }
     /// Waits until the disk has the state as it is now. Before anybody is told of a change, and before
@@ -95,7 +98,11 @@ class SwarmEngine : public Engine {
     [[nodiscard]] std::string torrent_file(TorrentNumber number) const override {
         return parts_.store.manifest_file(number);
     }
-    [[nodiscard]] bool has_same_tree(TorrentNumber number, const std::string& path) const override;
+    [[nodiscard]] std::optional<TorrentNumber> find_in(std::string_view hash,
+                                                       const std::string& folder) const override;
+    [[nodiscard]] bool has_source_below(const std::string& folder) const override {
+        return parts_.places.has_source_below(folder);
+    }
     [[nodiscard]] std::vector<TorrentNumber> recently_removed() const override {
         return parts_.removals.recent();
     }
@@ -127,6 +134,7 @@ class SwarmEngine : public Engine {
     void content_touched(TorrentNumber number) override {
         verifier_.content_touched(parts_.torrents.at(number));
     }
+    void compare_stamps(TorrentNumber number) override { rounds_.check_now(parts_.torrents.at(number)); }
     bool flush_delivered() override;
     void rename(TorrentNumber number, const std::string& path, const std::string& name) override;
     [[nodiscard]] SessionView session() const override;
@@ -148,8 +156,9 @@ class SwarmEngine : public Engine {
     void on(Torrent& torrent, const client::TrackerAnswered& answered);
     void on(Torrent& torrent, const client::TrackerFailed& failed);
     void on(Torrent& torrent, const client::PieceRejected& rejected);
-    /// Serves the releases again that a read error has stopped, because hosts may have no other source.
-    void resume_releases();
+    /// Serves the releases again that a read error has stopped, because hosts may have no other source, and
+    /// the content whose disk has been mounted.
+    void resume_readable();
     void on(Torrent& torrent, const client::ContentMoved& moved);
     void on(Torrent& torrent, const client::MoveFailed& failed);
     void on(Torrent& torrent, const client::FilePlaceFailed& failed);

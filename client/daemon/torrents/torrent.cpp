@@ -65,6 +65,17 @@ void Torrent::reset_activity() {
     activity.wanted = size;
 }
 
+void Torrent::show_idle(std::uint64_t wanted_bytes, std::int64_t now) {
+    activity.state = State::kFinished;
+    activity.wanted = activity.wanted_done = activity.done = wanted_bytes;
+    activity.rate_down = activity.rate_up = 0;
+    activity.peers = activity.seeds = 0;
+    // Their clocks go on from here, see seconds_without_news().
+    activity.seconds_seeding = record.seconds_seeding;
+    activity.seconds_active = activity.seconds_seeding + record.seconds_downloading;
+    activity_at = now;
+}
+
 manifest::Match Torrent::match() const {
     using manifest::Match;
     if (is_source() || record.is_staged()) return Match::kBytes;
@@ -94,6 +105,11 @@ bool Torrent::complete() const {
 
 bool Torrent::owns_place() const {
     return has_metadata && record.is_owned();
+}
+
+bool Torrent::is_delivered() const {
+    return complete() && record.done_at != 0 && owns_place() && !record.awaits_files() && !is<Delivering>() &&
+           record.moving_to.empty();
 }
 
 std::uint64_t Torrent::downloaded() const {

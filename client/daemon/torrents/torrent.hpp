@@ -36,6 +36,8 @@ struct Settled {};
 struct Queued {
     std::string manifest;  ///< of a small torrent; else it is read again then
 };
+/// Another copy of the same torrent is in the swarm, which takes only one. See copy_priority.hpp.
+struct Standby {};
 /// It starts from older content, and joins the swarm when that is copied. A source is only verified.
 struct Copying {
     std::shared_ptr<client::ReusedContent> prepared;  ///< once the copy is made
@@ -64,10 +66,11 @@ struct Relocating {
     std::unique_ptr<client::StagingFolder> staging;
 };
 
-/// Queued, Copying and FinishingMove come before the torrent joins the swarm. The others end when it leaves.
-using Work = std::variant<Settled, Queued, Copying, FinishingMove, Flushing, Delivering, Relocating>;
+/// Queued, Standby, Copying and FinishingMove come before the torrent joins the swarm. The others end when it
+/// leaves.
+using Work = std::variant<Settled, Queued, Standby, Copying, FinishingMove, Flushing, Delivering, Relocating>;
 
-/// One torrent of the daemon: what is saved of it, what the swarm says of it, and what is under way.
+/// One copy of a torrent on this host: what is saved of it, what the swarm says of it, and what is under way.
 /// TorrentTable has them all; the parts of SwarmEngine change them. `record.have` and `record.swarm_state`
 /// are empty while the torrent runs: the swarm has them, and tells them when they are to be saved.
 ///
@@ -101,14 +104,15 @@ class Torrent {
     std::string trouble_text;
     std::uint64_t missing_space = 0;  ///< see TorrentView
     std::string damage;               ///< see TorrentView
-    /// Its files were not read since the start, so an edit that restored their times would look like damage.
+    /// Its record had no ctime, so an edit that restored the modification time would look like damage.
     bool trusted_by_mark = false;
     std::string last_ban;  ///< describes the last peer that was banned for damaged pieces
     std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
-    /// From a delivery until `watch` starts: the files as they were before other programs could see them.
-    std::unique_ptr<client::ContentWatch> delivered_files;
+    /// Until `watch` starts: the files as they were before they were read, or before other programs could see
+    /// them.
+    std::unique_ptr<client::ContentWatch> first_stamps;
     /// For a source that was just added: an earlier one, whose unchanged files need not be read.
     std::shared_ptr<const client::EarlierRelease> earlier_source;
 
@@ -127,6 +131,8 @@ class Torrent {
     void clear_error();
     /// Shows it as stopped and without content, after it has left the swarm.
     void reset_activity();
+    /// Shows it as complete and without peers, while the session does not have it.
+    void show_idle(std::uint64_t wanted_bytes, std::int64_t now);
     [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
     /// How closely what is in its place must match the manifest to count as its content.
     [[nodiscard]] manifest::Match match() const;
@@ -137,8 +143,12 @@ class Torrent {
     /// Is what lies in its place its own content, to be read and written?
     [[nodiscard]] bool owns_place() const;
 
+    /// Whether all wanted files are verified and at their final path.
+    [[nodiscard]] bool is_delivered() const;
+
     // Its work. Each kind begins from Settled unless its method says otherwise, and ends there.
     void enqueue(std::string manifest) { work_ = Queued{std::move(manifest)}; }
+    void stand_by() { work_ = Standby{}; }
     void begin_copy(std::shared_ptr<client::ReusedContent> result) { prepare(Copying{std::move(result)}); }
     void begin_finishing_move() { prepare(FinishingMove{}); }
     /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.

@@ -36,10 +36,21 @@ void require_servable(const AddRequest& request, const manifest::Manifest& manif
 
 /// Decides whether a torrent that the daemon has can stay when the same content is published from `folder`.
 bool already_serves(Torrent& torrent, const std::string& folder) {
-    const bool suits = torrent.record.role == TorrentRole::kRelease ||
-                       (torrent.is_source() && torrent.record.folder == folder);
-    return suits && torrent.complete() && torrent.owns_place() && torrent.trouble != TroubleKind::kLocal &&
-           torrent.watch && torrent.watch->changed(torrent.watch->files()).empty();
+    return torrent.is_source() && torrent.record.folder == folder && torrent.complete() &&
+           torrent.owns_place() && torrent.trouble != TroubleKind::kLocal && torrent.watch &&
+           torrent.watch->changed(torrent.watch->files()).empty();
+}
+
+/// Returns the known copy that a request for this torrent refers to, or null if it asks for another one.
+Torrent* find_meant_copy(const TorrentTable& torrents, const std::string& hash, const TorrentRecord& asked) {
+    for (Torrent* const copy : torrents.copies_of(hash)) {
+        const bool is_meant =
+            asked.role == TorrentRole::kRelease
+                ? !copy->is_source() && copy->record.folder == asked.folder
+                : asked.role == TorrentRole::kDownload || copy->record.role != TorrentRole::kRelease;
+        if (is_meant) return copy;
+    }
+    return nullptr;
 }
 
 }  // namespace
@@ -149,6 +160,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     std::uint32_t files = 0;
     const bool source = request.role == TorrentRole::kSource;
     record.folder = request.folder.empty() ? parts_.settings.view().download_folder : request.folder;
+    record.role = request.role;
     record.settings.labels = request.labels;
     record.settings.peer_limit = request.peer_limit;
     record.settings.priority = request.priority;
@@ -168,33 +180,39 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         hashes = {magnet.info_hash_v1, magnet.info_hash_v2};
         name = magnet.name;
         record.magnet = request.magnet;
+        for (const Torrent* const copy : parts_.torrents.copies_of(magnet.info_hash())) {
+            if (request.role != TorrentRole::kRelease || !copy->has_metadata) continue;
+            AddRequest complete = request;
+            complete.manifest = parts_.store.manifest(copy->number()).value_or("");
+            complete.magnet.clear();
+            return add(complete);
+        }
     }
     if (source) {
-        record.role = request.role;
         // Before a torrent with the same hash is removed, which may be that source.
         if (auto earlier = starter_.earlier_release(record); earlier.verified)
             torrent->earlier_source = std::make_shared<const client::EarlierRelease>(std::move(earlier));
     }
     bool duplicate = false;
     for (const std::string& hash : hashes) {
-        const auto known = parts_.torrents.find_hash(hash);
-        if (!known) continue;
-        Torrent& other = parts_.torrents.at(*known);
+        Torrent* const meant = find_meant_copy(parts_.torrents, hash, record);
+        if (meant == nullptr) continue;
+        Torrent& other = *meant;
         if (!source) {
             const bool same_file = !request.watched.empty() && other.record.watched == request.watched;
             const bool merges = request.role == TorrentRole::kDownload;
-            return {*known, true, same_file, merges ? merger_.merge(other, request) : Merged{}};
+            return {other.number(), true, same_file, merges ? merger_.merge(other, request) : Merged{}};
         }
         std::vector<std::string>& labels = other.record.settings.labels;
         for (const std::string& label : request.labels)
             if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);
         if (already_serves(other, record.folder)) {
             StartRequest(parts_, starter_).start(other);
-            return {*known, true};
+            return {other.number(), true};
         }
         record.settings = other.record.settings;
         duplicate = true;
-        remove(*known, false);
+        remove(other.number(), false);
     }
     if (!request.reuse.empty() && !client::is_there(request.reuse)) throw file_error(request.reuse, ENOENT);
     if (request.choose && !source) apply_file_choices(request.choose(files), files, record.file_choices);
@@ -203,7 +221,6 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     if (name.empty()) name = record.hash;
     record.number = parts_.session_state.take_number();
     record.name = name;
-    record.role = request.role;
     record.started = !request.paused.value_or(!parts_.settings.view().start_added);
     record.added_at = parts_.clock();
     record.reuse = request.reuse;

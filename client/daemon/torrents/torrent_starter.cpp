@@ -107,7 +107,7 @@ bool TorrentStarter::join_waiting() {
 
 void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     TorrentRecord& record = torrent.record;
-    if (torrent.is<Queued>()) torrent.end_work();
+    if (torrent.is<Queued>() || torrent.is<Standby>()) torrent.end_work();
     torrent.activity = {};
     if (record.is_displaced()) {
         torrent.activity.paused = true;
@@ -140,6 +140,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
                         "add it again");
         spec.magnet = record.magnet;
         parts_.torrents.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
+        if (defers_to_copy(torrent, nullptr)) return;
     } else {
         facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
@@ -153,8 +154,11 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         if (record.have.size() == facts.piece_count) spec.have = record.have;
         spec.swarm_state = record.swarm_state;
         const bool begun = parts_.places.inspect(torrent, facts, spec);
+        if (defers_to_copy(torrent, &facts)) return;
         // A copy may share its blocks with the older version, so what is needed shows only after it.
-        const bool copies = starts_from_older(torrent, facts);
+        const bool copies = starts_from_older(torrent, facts) ||
+                            (record.is_staged() && !torrent.transfer.has_reused() &&
+                             !client::all_set(spec.have) && delivered_copy(torrent) != nullptr);
         if (record.is_staged() && record.started && !copies && !client::all_set(spec.have)) {
             need = find_room(torrent, facts, begun);
             if (!need) return;
@@ -171,6 +175,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     spec.seconds_seeding = record.seconds_seeding;
     spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
     parts_.settings.set_limits(spec, record.settings);
+    make_way_for(torrent);
     torrent.transfer.join(parts_.swarm, spec, manifest_bytes.empty() ? nullptr : &facts);
     parts_.torrents.join(torrent);
     torrent.transfer.start_check(manifest_bytes, facts);
@@ -192,7 +197,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
 }
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
-    if (!torrent.transfer.is_joined()) return;
+    if (!torrent.transfer.is_joined() && !torrent.is<Standby>()) return;
     end_run(torrent);
     torrent.transfer.leave(delete_content);
 }
@@ -202,6 +207,7 @@ void TorrentStarter::end_run(Torrent& torrent) {
     parts_.queue.over(torrent);
     parts_.space.release(torrent.number());
     torrent.watch.reset();
+    torrent.first_stamps.reset();
     parts_.torrents.leave(torrent);
     torrent.end_run(parts_.clock());
     torrent.end_work();
@@ -271,6 +277,17 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     join(torrent);
 }
 
+void TorrentStarter::look_at_destination(Torrent& torrent) {
+    leave(torrent);
+    torrent.clear_error();
+    torrent.record.have = {};
+    torrent.record.swarm_state = {};
+    torrent.destination.start_over(torrent.is_source());
+    // At once, and without the bits: nobody knows yet what is there.
+    parts_.saver.write_without_pieces(torrent);
+    join(torrent);
+}
+
 client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& record) const {
     const Torrent* best = nullptr;
     for (const auto& [number, other] : parts_.torrents) {
@@ -282,11 +299,14 @@ client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& reco
         best = other.get();
         if (other->destination.path() == record.reuse) break;
     }
-    if (best == nullptr) return {};
-    client::EarlierRelease earlier{parts_.store.manifest(best->number()).value_or(""),
-                                   best->destination.path(), std::nullopt};
+    return best == nullptr ? client::EarlierRelease() : as_earlier(*best);
+}
+
+client::EarlierRelease TorrentStarter::as_earlier(const Torrent& torrent) const {
+    client::EarlierRelease earlier{parts_.store.manifest(torrent.number()).value_or(""),
+                                   torrent.destination.path(), std::nullopt};
     const client::ContentWatch* watch =
-        best->watch && best->owns_place() ? best->watch.get() : best->last_watch.get();
+        torrent.watch && torrent.owns_place() ? torrent.watch.get() : torrent.last_watch.get();
     if (watch != nullptr && !earlier.manifest.empty()) earlier.verified = *watch;
     return earlier;
 }
@@ -302,19 +322,27 @@ void TorrentStarter::prepare(Torrent& torrent, client::ReuseJob job) {
 void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
                                 const std::string& manifest) {
     torrent.transfer.leave();  // the job hashes the staged files too
+    TorrentRecord& record = torrent.record;
+    const Torrent* const copy = delivered_copy(torrent);
+    const bool has_all = copy != nullptr && copy->record.wants_all();
+    if (has_all || (copy != nullptr && record.reuse.empty())) record.reuse = copy->destination.path();
     client::OlderVersion older;
-    if (torrent.record.role == TorrentRole::kRelease) {
-        older.release = earlier_release(torrent.record);
-        older.partial = partial_release(torrent.record);
-        // A repair trusts no file: the damage may be in a shared inode whose stamp does not show it.
+    if (record.role == TorrentRole::kRelease) {
+        older.partial = partial_release(record);
+        const bool shares = has_all && copy->record.role == TorrentRole::kRelease && copy->record.hard_links;
+        older.release = shares ? as_earlier(*copy) : earlier_release(record);
+        // A repair trusts no stamp: the damage may be in a shared inode whose stamp does not show it.
         // Only trusted files are linked.
-        if (client::is_there(torrent.destination.path()) || !torrent.record.hard_links)
+        if (client::is_there(torrent.destination.path()) || !record.hard_links)
             older.release.verified.reset();
+        if (std::error_code missing; is_directory(symlink_status(torrent.destination.path(), missing)))
+            older.repaired = torrent.destination.path();
     }
     prepare(torrent, torrent.destination.reuse_job(manifest, facts, std::move(older)));
 }
 
 void TorrentStarter::begin_source_check(Torrent& torrent, const std::string& manifest) {
+    parts_.places.stamp_before_check(torrent);
     prepare(torrent, [manifest, earlier = std::move(torrent.earlier_source),
                       root = torrent.destination.path()](const auto& progress) {
         client::ReusedContent checked;

@@ -25,6 +25,10 @@ class TorrentStarter {
                                                  bool begun);
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
+    /// Lets those copies join that have a higher priority than the one in the swarm.
+    void poll_standby();
+    /// Lets a copy on Standby join, whatever its priority.
+    void join_instead(Torrent& torrent);
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
     void forget_pieces(Torrent& torrent);
@@ -37,6 +41,8 @@ class TorrentStarter {
     void poll_checks();
     /// Downloads the torrent beside the other content in its place, starting from a copy of that.
     void begin_update(Torrent& torrent);
+    /// Checks what a user has put at the final path of an unfinished download.
+    void look_at_destination(Torrent& torrent);
     /// Joins again with whole pieces only, because blocks of the older version were wrong.
     void drop_held_blocks(Torrent& torrent);
     /// Lets a torrent that was added by its magnet link go on to the content.
@@ -54,6 +60,16 @@ class TorrentStarter {
   private:
     /// Takes a torrent out of the daemon's lists of joined ones.
     void end_run(Torrent& torrent);
+    [[nodiscard]] Torrent* joined_copy(const Torrent& torrent) const;
+    /// Returns another copy whose files a download can start from, or null.
+    [[nodiscard]] const Torrent* delivered_copy(const Torrent& torrent) const;
+    /// Puts a joining torrent on Standby if another copy keeps its place in the swarm. Returns whether it
+    /// did.
+    /// @param facts  null for a magnet link
+    bool defers_to_copy(Torrent& torrent, const manifest::Manifest* facts);
+    /// Puts the other copy that is in the swarm on Standby, if there is one.
+    void make_way_for(const Torrent& torrent);
+    [[nodiscard]] client::EarlierRelease as_earlier(const Torrent& torrent) const;
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
     /// Makes the torrent Copying until `job` has run in the background.
@@ -66,6 +82,7 @@ class TorrentStarter {
     PeerLookup lookup_;
     client::FileJobs jobs_;
     std::set<TorrentNumber> checking_;
+    std::set<TorrentNumber> standing_by_;
 };
 
 }  // namespace shoal::daemon

@@ -22,7 +22,11 @@ Torrent& TorrentTable::insert(std::unique_ptr<Torrent> torrent) {
 }
 
 void TorrentTable::erase(const Torrent& torrent) {
-    for (const std::string& hash : torrent.hashes) by_hash_.erase(hash);
+    for (const std::string& hash : torrent.hashes) {
+        const auto [first, end] = by_hash_.equal_range(hash);
+        by_hash_.erase(
+            std::find_if(first, end, [&](const auto& one) { return one.second == torrent.number(); }));
+    }
     by_swarm_id_.erase(torrent.transfer.id());
     places_.erase(torrent.number());
     torrents_.erase(torrent.number());
@@ -31,12 +35,14 @@ void TorrentTable::erase(const Torrent& torrent) {
 void TorrentTable::name_hashes(Torrent& torrent, const std::vector<std::string>& hashes) {
     for (const std::string& hash : hashes) {
         const std::string key = hash.substr(0, kHashDigits);
-        if (key.empty()) continue;
-        const auto [known, is_new] = by_hash_.emplace(key, torrent.number());
-        if (is_new) torrent.hashes.push_back(key);
-        if (known->second != torrent.number())
-            throw Error(ExitCode::kFailed, torrent.record.name,
-                        fmt::format("is the same torrent as number {}", known->second), "remove one of them");
+        if (key.empty() || std::ranges::count(torrent.hashes, key) > 0) continue;
+        for (const Torrent* const other : copies_of(key))
+            if (other->record.role == torrent.record.role && other->record.role != TorrentRole::kRelease)
+                throw Error(ExitCode::kFailed, torrent.record.name,
+                            fmt::format("is the same torrent as number {}", other->number()),
+                            "remove one of them");
+        by_hash_.emplace(key, torrent.number());
+        torrent.hashes.push_back(key);
     }
 }
 
@@ -73,10 +79,27 @@ Torrent* TorrentTable::of_swarm(client::TorrentId id) {
     return found == by_swarm_id_.end() ? nullptr : torrents_.at(found->second).get();
 }
 
+std::vector<Torrent*> TorrentTable::copies_of(std::string_view hash) const {
+    std::vector<Torrent*> copies;
+    for (auto [one, end] = by_hash_.equal_range(lower_case(hash.substr(0, kHashDigits))); one != end; ++one)
+        copies.push_back(torrents_.at(one->second).get());
+    std::ranges::sort(copies, {}, [](const Torrent* copy) {
+        return std::pair(copy->record.role == TorrentRole::kRelease, copy->number());
+    });
+    return copies;
+}
+
 std::optional<TorrentNumber> TorrentTable::find_hash(std::string_view hash) const {
-    const auto found = by_hash_.find(lower_case(hash.substr(0, kHashDigits)));
-    if (found == by_hash_.end()) return std::nullopt;
-    return found->second;
+    const std::vector<Torrent*> copies = copies_of(hash);
+    return copies.empty() ? std::nullopt : std::optional(copies.front()->number());
+}
+
+Torrent* TorrentTable::other_copy(const Torrent& torrent,
+                                  const std::function<bool(const Torrent&)>& fits) const {
+    for (const std::string& hash : torrent.hashes)
+        for (Torrent* const copy : copies_of(hash))
+            if (copy != &torrent && fits(*copy)) return copy;
+    return nullptr;
 }
 
 Torrent& TorrentTable::next_after(TorrentNumber number) {

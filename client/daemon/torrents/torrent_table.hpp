@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,7 +26,7 @@ class TorrentTable {
     /// `torrent` is gone then.
     void erase(const Torrent& torrent);
     /// It may be asked for by these, in hexadecimal digits; a v2 hash counts by its first 40 (BEP 52).
-    /// @throws Error where one of them names another torrent
+    /// @throws Error if another torrent with that hash has the same role, unless both are releases
     void name_hashes(Torrent& torrent, const std::vector<std::string>& hashes);
     void join(const Torrent& torrent) { by_swarm_id_[torrent.transfer.id()] = torrent.number(); }
     void leave(const Torrent& torrent) { by_swarm_id_.erase(torrent.transfer.id()); }
@@ -38,7 +39,13 @@ class TorrentTable {
     /// Null: there is none.
     [[nodiscard]] Torrent* find(TorrentNumber number);
     [[nodiscard]] Torrent* of_swarm(client::TorrentId id);
+    /// Returns the copies of a torrent: releases last, and otherwise in the order of their numbers.
+    [[nodiscard]] std::vector<Torrent*> copies_of(std::string_view hash) const;
+    /// Returns the first of them.
     [[nodiscard]] std::optional<TorrentNumber> find_hash(std::string_view hash) const;
+    /// Returns another copy of the same torrent that `fits`, or null.
+    [[nodiscard]] Torrent* other_copy(const Torrent& torrent,
+                                      const std::function<bool(const Torrent&)>& fits) const;
     /// Others whose content may be where this one's is, by their names; see PlaceIndex.
     [[nodiscard]] std::vector<Torrent*> near(const Torrent& torrent) const;
     /// The first behind `number`, or the first of all. Not of an empty table.
@@ -53,7 +60,7 @@ class TorrentTable {
 
   private:
     Map torrents_;
-    std::unordered_map<std::string, TorrentNumber> by_hash_;  ///< 40 digits
+    std::unordered_multimap<std::string, TorrentNumber> by_hash_;  ///< 40 digits
     std::unordered_map<client::TorrentId, TorrentNumber> by_swarm_id_;
     PlaceIndex places_;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/daemon/torrents/torrent_sources.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "common/base/error.hpp"
 #include "manifest/manifest.hpp"
@@ -24,7 +25,28 @@ TorrentState state_of(const Torrent& torrent) {
     if (activity.paused) return TorrentState::kStopped;
     const bool queued = torrent.is<Queued>();
     if (torrent.complete()) return queued ? TorrentState::kSeedWaiting : TorrentState::kSeeding;
-    return queued ? TorrentState::kDownloadWaiting : TorrentState::kDownloading;
+    return queued || torrent.is<Standby>() ? TorrentState::kDownloadWaiting : TorrentState::kDownloading;
+}
+
+/// For a torrent that the session does not have.
+std::vector<TrackerView> listed_trackers(const Torrent& torrent, const StateStore& store) {
+    std::vector<std::vector<std::string>> tiers = torrent.record.trackers;
+    try {
+        if (tiers.empty())
+            tiers = TorrentSources::read(store.manifest(torrent.number()).value_or(""), torrent.record.magnet)
+                        .trackers;
+    } catch (const Error&) {
+        return {};  // the torrent's own error says that its manifest is damaged
+    }
+    std::vector<TrackerView> views;
+    for (std::size_t tier = 0; tier < tiers.size(); ++tier) {
+        for (std::string& url : tiers[tier]) {
+            TrackerView& view = views.emplace_back();
+            view.tier = static_cast<int>(tier);
+            view.announce = std::move(url);
+        }
+    }
+    return views;
 }
 
 }  // namespace
@@ -46,9 +68,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     view.check_progress = activity.check_progress;
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
-    view.delivered = torrent.complete() && view.done_at != 0 && torrent.owns_place() &&
-                     !torrent.record.awaits_files() && !torrent.is<Delivering>() &&
-                     torrent.record.moving_to.empty();
+    view.delivered = torrent.is_delivered();
     view.size = torrent.size;
     view.size_wanted = activity.wanted;
     view.have_verified = activity.done;
@@ -74,7 +94,9 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
         }
     }
     view.trouble = torrent.trouble;
-    view.check_failed = torrent.trouble == TroubleKind::kLocal && torrent.record.is_unverified();
+    // The session does not check a stopped torrent.
+    view.check_failed =
+        torrent.record.is_unverified() && (torrent.trouble == TroubleKind::kLocal || !torrent.record.started);
     view.missing_space = torrent.missing_space;
     if (torrent.trouble == TroubleKind::kLocal)
         view.trouble_reason = torrent.trouble_reason;
@@ -118,8 +140,11 @@ std::vector<FileView> TorrentViews::files(TorrentNumber number) const {
         FileView& file = files.emplace_back();
         file.path = facts->single_file ? facts->name : facts->name + "/" + entry.path;
         file.size = entry.size;
-        if (i < progress.size()) file.have = progress[i];
         file.wanted = torrent.record.wants(i);
+        if (i < progress.size())
+            file.have = progress[i];
+        else if (file.wanted && torrent.is_delivered())
+            file.have = file.size;
         if (file.wanted && i < torrent.record.file_choices.size())
             file.priority = static_cast<FilePriority>(torrent.record.file_choices[i]);
     });
@@ -135,7 +160,7 @@ std::vector<PeerView> TorrentViews::peers(TorrentNumber number) const {
 std::vector<TrackerView> TorrentViews::trackers(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
     std::vector<TrackerView> views;
-    if (!torrent.transfer.is_joined()) return views;
+    if (!torrent.transfer.is_joined()) return listed_trackers(torrent, store_);
     for (const client::TrackerDetail& tracker : swarm_.tracker_details(torrent.transfer.id())) {
         TrackerView view;
         view.tier = tracker.tier;
@@ -182,7 +207,7 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
 std::vector<bool> TorrentViews::pieces(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
     if (!torrent.transfer.is_joined() || !torrent.has_metadata)
-        return std::vector<bool>(torrent.pieces, false);
+        return std::vector<bool>(torrent.pieces, torrent.is_delivered() && torrent.record.wants_all());
     return swarm_.have(torrent.transfer.id());
 }
 

@@ -408,9 +408,12 @@ void Download::tick(TimePoint now) {
 }
 
 TorrentStatus Download::read_status(TimePoint now) {
-    if (std::exchange(restarts_timeout_, false)) health_.content_begins(now - claim_.inherited_stall());
     if (const auto warning = health_.trackers().warning(now)) listener_.on_warning(*warning);
     TorrentStatus status = swarm_.status(transfer_.id());
+    if (std::exchange(restarts_timeout_, false)) {
+        health_.content_begins(now - claim_.inherited_stall());
+        health_.count_from(status);
+    }
     if (status.pieces > 0) status.pieces = content_.wanted_pieces;
     health_.look(status, now);
     return status;

@@ -25,6 +25,8 @@ class DownloadHealth {
     void begin(TimePoint now) { started_ = progressed_ = now; }
     /// Until now there was no content to wait for.
     void content_begins(TimePoint now) { progressed_ = now; }
+    /// Pieces may have been lost, and count as progress when they arrive again.
+    void count_from(const TorrentStatus& status) { most_bytes_ = status.bytes_have; }
 
     [[nodiscard]] TrackerHealth& trackers() { return trackers_; }
     /// @return what to warn of

@@ -121,9 +121,11 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
     if (!has_partial && is_there(to) && is_there(older.path))
         delete_unfinished_copies(wanted, older.path, to);
     drop_unconfirmed_cache(to);
-    const SharedFiles shared = older.release.verified
-                                   ? share_files(manifest_bytes, older.release, to, progress)
-                                   : SharedFiles{.rest = wanted, .pieces = older.pieces};
+    SharedFiles shared{.rest = wanted, .pieces = older.pieces};
+    if (!older.repaired.empty())
+        shared = share_intact_files(manifest_bytes, older.repaired, to, progress);
+    else if (older.release.verified)
+        shared = share_files(manifest_bytes, older.release, to, progress);
     const bool has_older = is_there(older.path) && (!older.files || !older.files->empty());
     const fs::path from = has_older ? older.path : older.release.root;
     // Other downloads check the space before they come here. For a release, it depends on the hard links.

@@ -21,6 +21,8 @@ struct OlderVersion {
     std::optional<std::vector<std::string>> files;  ///< its files, if the directory also holds other data
     EarlierRelease release;                         ///< takes the place of a missing `path`
     std::filesystem::path partial;                  ///< an abandoned download, which is consumed
+    std::filesystem::path
+        repaired{};  ///< the damaged directory that is to be replaced; its intact files are linked
     std::vector<bool>
         pieces{};  ///< that need no search: staged ones, and those that stay in the older content
 };

@@ -11,6 +11,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/content/file_copy.hpp"
+#include "client/content/file_selection.hpp"
 #include "client/content/hard_links.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
@@ -98,10 +99,10 @@ class FilePairs {
 };
 
 /// Both names of a hard link have one mode, and a release's files are read-only.
-bool has_final_mode(const PlacedFile& older, const PlacedFile& file) {
+bool has_final_mode(const PlacedFile& older, const PlacedFile& file, bool may_be_writable) {
     struct stat info {};
     return older.readers == file.readers && ::lstat(older.on_disk.c_str(), &info) == 0 &&
-           (info.st_mode & (S_IWUSR | S_IWGRP | S_IWOTH)) == 0 &&
+           (may_be_writable || (info.st_mode & (S_IWUSR | S_IWGRP | S_IWOTH)) == 0) &&
            ((info.st_mode & S_IXUSR) != 0) == file.entry.executable;
 }
 
@@ -111,8 +112,9 @@ Error changed_while_shared(const fs::path& file) {
 }
 
 std::vector<StampedFile> link_files(const FilePairs& pairs, const std::vector<bool>& known,
-                                    const ContentWatch& verified, bool has_leftovers,
+                                    const EarlierRelease& earlier, bool has_leftovers,
                                     const manifest::CreateProgressFunction& progress) {
+    const ContentWatch& verified = earlier.verified.value();
     std::vector<StampedFile> linked;
     std::set<std::size_t> used;  // two files of one release never become one inode
     bool reflinks = true;
@@ -128,7 +130,7 @@ std::vector<StampedFile> link_files(const FilePairs& pairs, const std::vector<bo
         if (has_leftovers) unlink_files(file.on_disk);
         // Delivery renames a single file, which would set the ctime of the earlier release too.
         const bool may_link = !pairs.manifest.single_file && known[file.first_piece] &&
-                              known[file.end_piece - 1] && has_final_mode(older, file);
+                              known[file.end_piece - 1] && has_final_mode(older, file, earlier.is_replaced);
         reflinks = reflinks && reflink_file(older.on_disk, file.on_disk);
         if (!reflinks) {
             if (may_link && used.insert(*pairs.same[i]).second &&
@@ -155,13 +157,31 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
     for (std::optional<std::size_t>& older : pairs.same)
         if (older && !intact[*older]) older.reset();
     SharedFiles shared{pairs.manifest, pairs.known_pieces(), {}, std::ranges::count(intact, false) == 0};
-    shared.linked = link_files(pairs, shared.pieces, *earlier.verified, is_there(to), progress);
+    shared.linked = link_files(pairs, shared.pieces, earlier, is_there(to), progress);
     shared.rest.files.clear();
     for (std::size_t i = 0; i < pairs.files.size(); ++i) {
         const PlacedFile& file = pairs.files[i];
         if (!pairs.same[i] || !shared.pieces[file.first_piece] || !shared.pieces[file.end_piece - 1])
             shared.rest.files.push_back(file.entry);
     }
+    return shared;
+}
+
+SharedFiles share_intact_files(const std::string& manifest_bytes, const fs::path& root, const fs::path& to,
+                               const manifest::CreateProgressFunction& progress) {
+    const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, root.string());
+    ContentWatch intact(manifest, root);
+    const std::vector<bool> whole =
+        whole_files(manifest, good_pieces(manifest_bytes, manifest, root, progress));
+    std::size_t watched = 0;
+    for_each_file(manifest, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        if (!file.symlink.empty()) return;
+        if (!whole.at(number)) intact.distrust(watched);
+        ++watched;
+    });
+    SharedFiles shared =
+        share_files(manifest_bytes, {manifest_bytes, root, std::move(intact), true}, to, progress);
+    shared.earlier_is_intact = false;
     return shared;
 }
 

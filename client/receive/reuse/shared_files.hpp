@@ -19,6 +19,7 @@ struct EarlierRelease {
     std::string manifest;
     std::filesystem::path root;
     std::optional<ContentWatch> verified;  ///< its files when they were verified; none: they are not trusted
+    bool is_replaced = false;  ///< the new tree takes its place, so that they need not be read-only
 };
 
 struct SharedFiles {
@@ -33,6 +34,11 @@ struct SharedFiles {
 /// to write to it. Throws Error: kFileSystem, kInterrupted.
 SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease& earlier,
                         const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
+
+/// The same for a repair: hashes the damaged tree at `root`, and shares the files whose pieces are all right.
+SharedFiles share_intact_files(const std::string& manifest_bytes, const std::filesystem::path& root,
+                               const std::filesystem::path& to,
+                               const manifest::CreateProgressFunction& progress);
 
 /// Returns the size of the files that the earlier release lacks, according to the two manifests.
 std::uint64_t bytes_of_new_files(const std::string& manifest_bytes,

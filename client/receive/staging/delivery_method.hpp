@@ -28,6 +28,10 @@ struct DeliveryOptions {
     /// The result of find_unchanged_files(), for a caller that must not wait for it; may be null.
     const UnchangedFiles* unchanged = nullptr;
     UpdatePlan::Paths superseded{};  ///< for a repair; see plan_repair()
+    /// For a repair: nobody has written to the files since they were verified, so damaged ones are not kept.
+    bool is_undisturbed = false;
+    /// Entries that the manifest does not list move to this path with ".extra". Empty: the record decides.
+    std::filesystem::path unlisted_beside{};
 };
 
 /// Decides how a Destination compares existing content with a new version, which files it stages, and how

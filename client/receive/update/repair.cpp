@@ -43,12 +43,13 @@ void add_ancestors(std::string_view path, UpdatePlan::Paths& directories) {
 }
 
 void log_moved_aside(const fs::path& from, const fs::path& to) {
-    log::warning("moved aside, because the torrent needs its name",
+    log::warning("moved aside, because it is not the torrent's",
                  {{"path", from.string()}, {"to", to.string()}});
 }
 
-void move_obstacles(const UpdatePlan::Paths& obstacles, const fs::path& live, const fs::path& scratch) {
-    if (obstacles.contains("")) return log_moved_aside(live, move_to_extra(live, live));
+void move_obstacles(const UpdatePlan::Paths& obstacles, const fs::path& live, const fs::path& name,
+                    const fs::path& scratch) {
+    if (obstacles.contains("")) return log_moved_aside(live, move_to_extra(live, name));
     UpdatePlan::Paths directories;
     for (const std::string& path : obstacles) add_ancestors(path, directories);
     delete_all(scratch);
@@ -57,7 +58,7 @@ void move_obstacles(const UpdatePlan::Paths& obstacles, const fs::path& live, co
     // What moves must not become readable for more users.
     for (auto path = directories.rbegin(); path != directories.rend(); ++path)
         copy_attributes(path_below(live, *path), path_below(scratch, *path));
-    const fs::path extra = move_to_extra(scratch, live);
+    const fs::path extra = move_to_extra(scratch, name);
     for (const std::string& path : obstacles) {
         const fs::path from = live / path;
         const fs::path to = extra / path;
@@ -96,6 +97,22 @@ RepairPlan plan_repair(const fs::path& staged, const fs::path& live, const Uncha
     return plan;
 }
 
+RepairPlan plan_exact_repair(const fs::path& staged, const fs::path& live, const UnchangedFiles& unchanged) {
+    UpdatePlan exact = plan_exact_update(staged, live, unchanged);
+    RepairPlan plan;
+    plan.obstacles = std::move(exact.outgoing);
+    for (const std::string& path : exact.incoming)
+        if (!path.empty() && type_at(live, path) == S_IFDIR) plan.obstacles.insert(path);
+    plan.update = plan_update(std::move(exact.incoming), {});
+    return plan;
+}
+
+void RepairPlan::keep_replaced(const fs::path& live, const UpdatePlan::Paths& superseded) {
+    std::erase_if(replaced, [&](const std::string& path) {
+        return !superseded.contains(path) && type_at(live, path) == S_IFREG && obstacles.insert(path).second;
+    });
+}
+
 RepairPlan plan_file_repair(const fs::path& staged, const fs::path& live, const UnchangedFiles& unchanged,
                             const std::vector<std::string>& files) {
     UpdatePlan::Paths paths(files.begin(), files.end());
@@ -113,8 +130,9 @@ RepairPlan plan_file_repair(const fs::path& staged, const fs::path& live, const 
     return plan;
 }
 
-void begin_repair(const RepairPlan& plan, const fs::path& live, const fs::path& scratch) {
-    if (!plan.obstacles.empty()) move_obstacles(plan.obstacles, live, scratch);
+void begin_repair(const RepairPlan& plan, const fs::path& live, const fs::path& name,
+                  const fs::path& scratch) {
+    if (!plan.obstacles.empty()) move_obstacles(plan.obstacles, live, name, scratch);
     for (const std::string& path : plan.replaced)
         log::warning("replacing a file that differs from the torrent's",
                      {{"path", path_below(live, path).string()}});

@@ -18,6 +18,7 @@ bool have_equal_bytes(const fs::path& one, const fs::path& other,
     std::error_code error;
     const std::uint64_t size = fs::file_size(one, error);
     if (error || size != fs::file_size(other, error)) return false;
+    if (fs::equivalent(one, other, error)) return true;
     std::ifstream first(one, std::ios::binary);
     std::ifstream second(other, std::ios::binary);
     constexpr std::uint64_t kBlockBytes = 256 << 10;

@@ -127,7 +127,14 @@ class FakeEngine : public Engine {
     void relocate(TorrentNumber torrent, const std::string& folder, bool move) override {
         note((move ? "move to " : "find in ") + folder, torrent);
     }
-    [[nodiscard]] bool has_same_tree(TorrentNumber, const std::string&) const override { return true; }
+    [[nodiscard]] std::optional<TorrentNumber> find_in(std::string_view hash,
+                                                       const std::string& folder) const override {
+        for (const auto& [number, torrent] : table)
+            if (torrent.view.hash == hash && torrent.view.folder == folder) return number;
+        return std::nullopt;
+    }
+    [[nodiscard]] bool has_source_below(const std::string&) const override { return false; }
+    void compare_stamps(TorrentNumber) override {}
     void content_touched(TorrentNumber torrent) override { note("touched", torrent); }
     bool flush_delivered() override { return false; }
     void rename(TorrentNumber torrent, const std::string& path, const std::string& name) override {

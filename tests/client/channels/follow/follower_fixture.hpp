@@ -183,11 +183,6 @@ class FollowerTest : public testing::Test, protected FollowerCalls {
     void run(const Follower&, HookJob one) override { job = std::move(one); }
     void stop_hook(const Follower&) override { job.reset(); }
     void write_out(const Follower&, const std::filesystem::path& path) override { written = path; }
-    void copy(const Follower&, const std::string&, const std::filesystem::path& from,
-              const std::filesystem::path& to) override {
-        std::filesystem::copy(from, to);
-        written = to;
-    }
     void delete_later(const std::filesystem::path& path) override { delete_all(path); }
 
     inline static const FollowHooks kBoth{"try-it --fast", "reload", 5, ""};

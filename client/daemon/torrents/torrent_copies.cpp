@@ -1,0 +1,84 @@
+// The functions of TorrentStarter that let the copies of one torrent take turns in the swarm.
+
+#include <utility>
+
+#include "client/daemon/torrents/copy_priority.hpp"
+#include "client/daemon/torrents/torrent_starter.hpp"
+
+namespace shoal::daemon {
+
+Torrent* TorrentStarter::joined_copy(const Torrent& torrent) const {
+    return parts_.torrents.other_copy(torrent, [](const Torrent& copy) { return copy.transfer.is_joined(); });
+}
+
+const Torrent* TorrentStarter::delivered_copy(const Torrent& torrent) const {
+    const auto is_usable = [](const Torrent& copy) { return copy.is_delivered() && copy.watch; };
+    const Torrent* const release = parts_.torrents.other_copy(torrent, [&](const Torrent& copy) {
+        return is_usable(copy) && copy.record.role == TorrentRole::kRelease && copy.record.wants_all();
+    });
+    return release != nullptr ? release : parts_.torrents.other_copy(torrent, is_usable);
+}
+
+bool TorrentStarter::defers_to_copy(Torrent& torrent, const manifest::Manifest* facts) {
+    const Torrent* const joined = joined_copy(torrent);
+    if (joined == nullptr) return false;
+    const client::TorrentActivity joining = torrent.activity;
+    if (facts != nullptr && torrent.watch && torrent.owns_place() && torrent.record.done_at != 0)
+        torrent.show_idle(torrent.destination.wanted(*facts).total_size, parts_.clock());
+    else if (!torrent.record.is_unverified())
+        torrent.activity.state = Torrent::State::kDownloading;
+    if (priority_of(torrent) > priority_of(*joined)) {
+        torrent.activity = joining;
+        return false;
+    }
+    torrent.activity.paused = !torrent.record.started;
+    torrent.stand_by();
+    standing_by_.insert(torrent.number());
+    return true;
+}
+
+void TorrentStarter::make_way_for(const Torrent& torrent) {
+    Torrent* const joined = joined_copy(torrent);
+    if (joined == nullptr) return;
+    if (joined->joining()) {
+        // The session does not know the pieces yet.
+        if (const auto stored = parts_.store.load(joined->number())) joined->record.have = stored->have;
+    } else {
+        joined->record.have = parts_.swarm.have(joined->transfer.id());
+    }
+    auto watch = std::move(joined->watch);
+    leave(*joined);
+    joined->end_joining();
+    joined->watch = std::move(watch);
+    if (joined->watch && joined->owns_place())
+        joined->show_idle(joined->record.wants_all() ? joined->size : joined->activity.wanted,
+                          parts_.clock());
+    joined->activity.rate_down = joined->activity.rate_up = 0;
+    joined->activity.peers = joined->activity.seeds = 0;
+    joined->stand_by();
+    standing_by_.insert(joined->number());
+    parts_.traffic.update(*joined);
+    parts_.saver.write_soon(*joined);
+}
+
+void TorrentStarter::join_instead(Torrent& torrent) {
+    const Torrent* const joined = joined_copy(torrent);
+    if (joined != nullptr && priority_of(*joined) == CopyPriority::kFinish) return;
+    make_way_for(torrent);
+    join(torrent);
+}
+
+void TorrentStarter::poll_standby() {
+    for (const TorrentNumber number : std::exchange(standing_by_, {})) {
+        Torrent* const torrent = parts_.torrents.find(number);
+        if (torrent == nullptr || !torrent->is<Standby>()) continue;
+        const Torrent* const joined = joined_copy(*torrent);
+        if (torrent->trouble == TroubleKind::kLocal ||
+            (joined != nullptr && priority_of(*torrent) <= priority_of(*joined)))
+            standing_by_.insert(number);
+        else
+            parts_.outcomes.guarded(*torrent, [&] { join(*torrent); });
+    }
+}
+
+}  // namespace shoal::daemon
