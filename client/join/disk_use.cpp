@@ -27,6 +27,19 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
+bool is_moved_aside(const fs::path& path) {
+    std::string_view name = path.native();
+    const std::size_t end = name.find_last_not_of("0123456789");
+    if (end != std::string_view::npos && name[end] == '.') name = name.substr(0, end);
+    return name.ends_with(".extra");
+}
+
+void add_moved_aside(const fs::path& directory, std::vector<StoredItem>& items) {
+    for (const std::string& name : names_in(directory))
+        if (is_moved_aside(name) && std::ranges::count(items, directory / name, &StoredItem::path) == 0)
+            items.push_back({"extra", directory / name, 0, "it was moved aside, and may exist nowhere else"});
+}
+
 /// Adds the allocated bytes of each item that has no size yet. Those that are needed come first.
 void measure(std::vector<StoredItem>& items) {
     std::stable_partition(items.begin(), items.end(),
@@ -35,10 +48,13 @@ void measure(std::vector<StoredItem>& items) {
     for (StoredItem& item : items) {
         if (item.bytes > 0) continue;
         std::error_code error;
+        if (is_regular_file(item.path, error)) item.bytes = file_size(item.path, error);
         for (fs::recursive_directory_iterator
                  entry(item.path, fs::directory_options::skip_permission_denied, error),
              end;
              !error && entry != end; entry.increment(error)) {
+            if (item.kind == "releases" && entry.depth() == 0 && is_moved_aside(*entry))
+                entry.disable_recursion_pending();
             struct stat status {};
             if (::lstat(entry->path().c_str(), &status) == 0 &&
                 (status.st_nlink == 1 || seen.emplace(status.st_dev, status.st_ino).second))
@@ -70,6 +86,7 @@ void add_unfinished(const fs::path& path, std::vector<StoredItem>& items) {
 }
 
 void find_unfinished(const fs::path& directory, int levels, std::vector<StoredItem>& items) {
+    add_moved_aside(directory, items);
     std::error_code error;
     for (fs::directory_iterator entry(directory, error), end; !error && entry != end;
          entry.increment(error)) {
@@ -77,7 +94,7 @@ void find_unfinished(const fs::path& directory, int levels, std::vector<StoredIt
         if (entry->is_symlink(unknown) || !entry->is_directory(unknown)) continue;
         if (manifest::is_working_directory(entry->path().filename().string()))
             add_unfinished(*entry, items);
-        else if (levels > 0)
+        else if (levels > 0 && !is_moved_aside(*entry))
             find_unfinished(*entry, levels - 1, items);
     }
 }
@@ -140,12 +157,16 @@ std::vector<StoredItem> items_of_daemon(const remote::RpcAddress& daemon) {
         };
         items.push_back({"release", release.at("path").get<std::string>(), 0, release.at("kept"), remove});
     }
-    for (const remote::TorrentRow& row : remote::find_torrents(client, {}))
-        if (!followed.contains(fs::path(row.folder).parent_path()))
-            items.push_back({remote::is_complete(row) ? "download" : "unfinished",
-                             fs::path(row.folder) / row.name,
-                             static_cast<std::uint64_t>(row.done * static_cast<double>(row.size)),
-                             "it is the daemon's torrent " + std::to_string(row.id)});
+    std::set<fs::path> directories = followed;
+    for (const remote::TorrentRow& row : remote::find_torrents(client, {})) {
+        if (followed.contains(fs::path(row.folder).parent_path())) continue;
+        directories.insert(row.folder);
+        items.push_back({remote::is_complete(row) ? "download" : "unfinished",
+                         fs::path(row.folder) / row.name,
+                         static_cast<std::uint64_t>(row.done * static_cast<double>(row.size)),
+                         "it is the daemon's torrent " + std::to_string(row.id)});
+    }
+    for (const fs::path& directory : directories) add_moved_aside(directory, items);
     measure(items);
     try {
         items.push_back({"cache", "", remote::mirror_state(client).size,

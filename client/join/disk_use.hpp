@@ -12,7 +12,7 @@ namespace shoal::client::join {
 
 /// Something that shoal has stored on this host.
 struct StoredItem {
-    std::string kind;  ///< "releases", "release", "download", "unfinished", "cache" or "program"
+    std::string kind;  ///< "releases", "release", "download", "unfinished", "extra", "cache" or "program"
     std::filesystem::path path;
     std::uint64_t bytes = 0;  ///< a file with several names counts for the first item that has one
     std::string kept{};       ///< why it is needed; empty: it is not

@@ -138,7 +138,8 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
     if (record_.is_repair() && is_there(path())) {
         repair = whole ? plan_repair(staged, path(), unchanged, options.superseded)
                        : plan_file_repair(staged, path(), unchanged, paths_of(files));
-        if (!options.is_undisturbed) repair->keep_replaced(path(), options.superseded);
+        if (!options.is_undisturbed && old != OldContent::kKeep)
+            repair->keep_replaced(path(), options.superseded);
     } else if (whole && !options.unlisted_beside.empty() && replaces_directory(manifest, record_)) {
         repair = plan_exact_repair(staged, path(), unchanged);
     }

@@ -21,7 +21,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     if (const Torrent* const source =
             move && !torrent.record.is_staged() ? parts_.places.source_at(torrent) : nullptr)
         throw source_is_read_only(*source);
-    if (torrent.is<Standby>() && move) starter_.join_instead(torrent);
+    if (torrent.is<Standby>() && move) starter_.copies().join_instead(torrent);
     const bool found_no_room = !torrent.transfer.is_joined() && torrent.trouble == TroubleKind::kLocal &&
                                torrent.trouble_reason == TroubleReason::kDiskFull && !torrent.is<Queued>();
     if (found_no_room && torrent.record.is_staged() && move) {

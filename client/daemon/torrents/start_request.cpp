@@ -24,7 +24,8 @@ bool may_download(const Torrent& torrent) {
 
 std::vector<std::string> StartRequest::start(Torrent& torrent) {
     discard_stale_state(torrent);
-    if (torrent.is<Standby>() && torrent.trouble == TroubleKind::kLocal) starter_.join_instead(torrent);
+    if (torrent.is<Standby>() && torrent.trouble == TroubleKind::kLocal)
+        starter_.copies().join_instead(torrent);
     if (is_out(torrent) && !rejoin(torrent)) return {};
     if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
     // It is being copied or is queued, and will start when it joins the swarm.

@@ -106,7 +106,7 @@ bool SwarmEngine::join_next() {
     }
     take_flushes();
     starter_.poll_checks();
-    starter_.poll_standby();
+    starter_.copies().poll_standby();
     return starter_.join_waiting();
 }
 

@@ -36,7 +36,7 @@ struct Settled {};
 struct Queued {
     std::string manifest;  ///< of a small torrent; else it is read again then
 };
-/// Another copy of the same torrent is in the swarm, which takes only one. See copy_priority.hpp.
+/// Another copy of the same torrent is in the swarm, which takes only one. See TorrentCopies.
 struct Standby {};
 /// It starts from older content, and joins the swarm when that is copied. A source is only verified.
 struct Copying {

@@ -1,17 +1,38 @@
-// The functions of TorrentStarter that let the copies of one torrent take turns in the swarm.
+#include "client/daemon/torrents/torrent_copies.hpp"
 
 #include <utility>
 
-#include "client/daemon/torrents/copy_priority.hpp"
 #include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
+namespace {
 
-Torrent* TorrentStarter::joined_copy(const Torrent& torrent) const {
+enum class CopyPriority {
+    kNone,      ///< it is stopped, or has only some of the files
+    kServe,     ///< it is complete
+    kDownload,  ///< it starts from a complete copy if there is one, and serves those pieces
+    kCheck,     ///< that ends by itself, whereas a download may lack peers
+    kFinish,    ///< its files are being flushed, renamed or moved
+};
+
+CopyPriority priority_of(const Torrent& copy) {
+    if (copy.is<Delivering>() || copy.is<Relocating>()) return CopyPriority::kFinish;
+    if (!copy.record.started || copy.trouble == TroubleKind::kLocal) return CopyPriority::kNone;
+    if (copy.is<Flushing>() || (copy.complete() && !copy.is_delivered() && copy.transfer.is_joined()))
+        return CopyPriority::kFinish;
+    if (copy.record.is_unverified() || (copy.is_source() && !copy.is_delivered()))
+        return CopyPriority::kCheck;
+    if (!copy.is_delivered()) return CopyPriority::kDownload;
+    return copy.record.wants_all() ? CopyPriority::kServe : CopyPriority::kNone;
+}
+
+}  // namespace
+
+Torrent* TorrentCopies::joined_copy(const Torrent& torrent) const {
     return parts_.torrents.other_copy(torrent, [](const Torrent& copy) { return copy.transfer.is_joined(); });
 }
 
-const Torrent* TorrentStarter::delivered_copy(const Torrent& torrent) const {
+const Torrent* TorrentCopies::delivered_copy(const Torrent& torrent) const {
     const auto is_usable = [](const Torrent& copy) { return copy.is_delivered() && copy.watch; };
     const Torrent* const release = parts_.torrents.other_copy(torrent, [&](const Torrent& copy) {
         return is_usable(copy) && copy.record.role == TorrentRole::kRelease && copy.record.wants_all();
@@ -19,7 +40,7 @@ const Torrent* TorrentStarter::delivered_copy(const Torrent& torrent) const {
     return release != nullptr ? release : parts_.torrents.other_copy(torrent, is_usable);
 }
 
-bool TorrentStarter::defers_to_copy(Torrent& torrent, const manifest::Manifest* facts) {
+bool TorrentCopies::defers_to_copy(Torrent& torrent, const manifest::Manifest* facts) {
     const Torrent* const joined = joined_copy(torrent);
     if (joined == nullptr) return false;
     const client::TorrentActivity joining = torrent.activity;
@@ -37,7 +58,7 @@ bool TorrentStarter::defers_to_copy(Torrent& torrent, const manifest::Manifest* 
     return true;
 }
 
-void TorrentStarter::make_way_for(const Torrent& torrent) {
+void TorrentCopies::make_way_for(const Torrent& torrent) {
     Torrent* const joined = joined_copy(torrent);
     if (joined == nullptr) return;
     if (joined->joining()) {
@@ -47,7 +68,7 @@ void TorrentStarter::make_way_for(const Torrent& torrent) {
         joined->record.have = parts_.swarm.have(joined->transfer.id());
     }
     auto watch = std::move(joined->watch);
-    leave(*joined);
+    starter_.leave(*joined);
     joined->end_joining();
     joined->watch = std::move(watch);
     if (joined->watch && joined->owns_place())
@@ -61,14 +82,14 @@ void TorrentStarter::make_way_for(const Torrent& torrent) {
     parts_.saver.write_soon(*joined);
 }
 
-void TorrentStarter::join_instead(Torrent& torrent) {
+void TorrentCopies::join_instead(Torrent& torrent) {
     const Torrent* const joined = joined_copy(torrent);
     if (joined != nullptr && priority_of(*joined) == CopyPriority::kFinish) return;
     make_way_for(torrent);
-    join(torrent);
+    starter_.join(torrent);
 }
 
-void TorrentStarter::poll_standby() {
+void TorrentCopies::poll_standby() {
     for (const TorrentNumber number : std::exchange(standing_by_, {})) {
         Torrent* const torrent = parts_.torrents.find(number);
         if (torrent == nullptr || !torrent->is<Standby>()) continue;
@@ -77,7 +98,7 @@ void TorrentStarter::poll_standby() {
             (joined != nullptr && priority_of(*torrent) <= priority_of(*joined)))
             standing_by_.insert(number);
         else
-            parts_.outcomes.guarded(*torrent, [&] { join(*torrent); });
+            parts_.outcomes.guarded(*torrent, [&] { starter_.join(*torrent); });
     }
 }
 

@@ -140,7 +140,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
                         "add it again");
         spec.magnet = record.magnet;
         parts_.torrents.name_hashes(torrent, {magnet.info_hash_v1, magnet.info_hash_v2});
-        if (defers_to_copy(torrent, nullptr)) return;
+        if (copies_.defers_to_copy(torrent, nullptr)) return;
     } else {
         facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
@@ -154,11 +154,11 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         if (record.have.size() == facts.piece_count) spec.have = record.have;
         spec.swarm_state = record.swarm_state;
         const bool begun = parts_.places.inspect(torrent, facts, spec);
-        if (defers_to_copy(torrent, &facts)) return;
+        if (copies_.defers_to_copy(torrent, &facts)) return;
         // A copy may share its blocks with the older version, so what is needed shows only after it.
         const bool copies = starts_from_older(torrent, facts) ||
                             (record.is_staged() && !torrent.transfer.has_reused() &&
-                             !client::all_set(spec.have) && delivered_copy(torrent) != nullptr);
+                             !client::all_set(spec.have) && copies_.delivered_copy(torrent) != nullptr);
         if (record.is_staged() && record.started && !copies && !client::all_set(spec.have)) {
             need = find_room(torrent, facts, begun);
             if (!need) return;
@@ -175,7 +175,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     spec.seconds_seeding = record.seconds_seeding;
     spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
     parts_.settings.set_limits(spec, record.settings);
-    make_way_for(torrent);
+    copies_.make_way_for(torrent);
     torrent.transfer.join(parts_.swarm, spec, manifest_bytes.empty() ? nullptr : &facts);
     parts_.torrents.join(torrent);
     torrent.transfer.start_check(manifest_bytes, facts);
@@ -323,7 +323,7 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
                                 const std::string& manifest) {
     torrent.transfer.leave();  // the job hashes the staged files too
     TorrentRecord& record = torrent.record;
-    const Torrent* const copy = delivered_copy(torrent);
+    const Torrent* const copy = copies_.delivered_copy(torrent);
     const bool has_all = copy != nullptr && copy->record.wants_all();
     if (has_all || (copy != nullptr && record.reuse.empty())) record.reuse = copy->destination.path();
     client::OlderVersion older;

@@ -7,6 +7,7 @@
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/torrents/engine_parts.hpp"
 #include "client/daemon/torrents/peer_lookup.hpp"
+#include "client/daemon/torrents/torrent_copies.hpp"
 
 namespace shoal::daemon {
 
@@ -25,10 +26,7 @@ class TorrentStarter {
                                                  bool begun);
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
-    /// Lets those copies join that have a higher priority than the one in the swarm.
-    void poll_standby();
-    /// Lets a copy on Standby join, whatever its priority.
-    void join_instead(Torrent& torrent);
+    TorrentCopies& copies() { return copies_; }
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
     void forget_pieces(Torrent& torrent);
@@ -60,15 +58,6 @@ class TorrentStarter {
   private:
     /// Takes a torrent out of the daemon's lists of joined ones.
     void end_run(Torrent& torrent);
-    [[nodiscard]] Torrent* joined_copy(const Torrent& torrent) const;
-    /// Returns another copy whose files a download can start from, or null.
-    [[nodiscard]] const Torrent* delivered_copy(const Torrent& torrent) const;
-    /// Puts a joining torrent on Standby if another copy keeps its place in the swarm. Returns whether it
-    /// did.
-    /// @param facts  null for a magnet link
-    bool defers_to_copy(Torrent& torrent, const manifest::Manifest* facts);
-    /// Puts the other copy that is in the swarm on Standby, if there is one.
-    void make_way_for(const Torrent& torrent);
     [[nodiscard]] client::EarlierRelease as_earlier(const Torrent& torrent) const;
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
@@ -82,7 +71,7 @@ class TorrentStarter {
     PeerLookup lookup_;
     client::FileJobs jobs_;
     std::set<TorrentNumber> checking_;
-    std::set<TorrentNumber> standing_by_;
+    TorrentCopies copies_{parts_, *this};
 };
 
 }  // namespace shoal::daemon

@@ -127,6 +127,7 @@ void for_each_field(ReplacementRules& m, const Field& field) {
     field("fill", m.fill);
     field("named_files", m.named_files);
     field("checksum", m.checksum);
+    field("source", m.source);
 }
 
 template <typename Field>

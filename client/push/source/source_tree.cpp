@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "client/receive/update/directories.hpp"
+#include "common/base/digest.hpp"
 #include "common/posix/file_io.hpp"
 
 namespace shoal::client::push {
@@ -35,7 +36,8 @@ ReplacementRules replacement_rules(const PushOptions& options) {
             !options.create.chmod.empty(),
             options.fill != Fill::kNo,
             options.fill == Fill::kNamedFiles,
-            options.checksum};
+            options.checksum,
+            sha256_hex(options.create.content.string())};
 }
 
 TreeListing read_attributes(const PushOptions& options, const manifest::Manifest& manifest,

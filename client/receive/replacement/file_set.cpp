@@ -60,6 +60,24 @@ void FileSet::add_if(const FileSet& other, const std::function<bool(std::string_
     }
 }
 
+void FileSet::set_source(const std::string& source) {
+    constexpr std::string_view kPrefix = "v source-";
+    const std::string own = std::string(kPrefix) + source;
+    if (has_entry(digests_, own)) return;
+    std::string digests;
+    bool has_other = false;
+    for (std::size_t at = 0; at < entries_.size();) {
+        const std::string_view entry = &entries_[at];
+        if (entry.starts_with(kPrefix))
+            has_other = true;
+        else if (entry.starts_with('v'))
+            digests.append(entry).push_back('\0');
+        at += entry.size() + 1;
+    }
+    if (has_other) *this = decode(std::string(kFileSetHeader) + digests);
+    entries_.append(own).push_back('\0');
+}
+
 bool FileSet::contains(std::string_view path, const EntryStatus& status) const {
     return has_entry(paths_, version_of(path, status));
 }

@@ -33,6 +33,9 @@ class FileSet {
     [[nodiscard]] bool contains_digest(const std::string& digest) const {
         return has_entry(digests_, "v " + digest);
     }
+    /// Drops the files if the set has another source, and keeps its digests. A set without a source keeps
+    /// all.
+    void set_source(const std::string& source);
     /// The order of the entries counts too.
     bool operator==(const FileSet& other) const { return entries_ == other.entries_; }
 

@@ -79,6 +79,7 @@ void Replacement::finish_earlier_deliveries(const WorkDirectory& work) const {
 void Replacement::survey(ScannedEntry scan) {
     const fs::path record = push_record_of(place_);
     record_ = is_untrusted(record) ? FileSet() : FileSet::load(record);
+    record_.set_source(rules_.source);
     existed_ = existed_ || (!place_.fill && scan.status().mode != 0);
     survey_ = {};
     survey_ = survey_tree(place_, std::move(scan), listing_, rules_, record_, [this] { step(); });
@@ -324,6 +325,7 @@ void Replacement::update_record(WorkDirectory& work, std::string_view manifest_b
         return;
     }
     FileSet record;
+    record.set_source(rules_.source);
     if (!survey_.kept.empty())
         record.add_if(record_, [this](std::string_view path) {
             return is_at_or_below(path, survey_.kept) ||

@@ -23,7 +23,7 @@ struct Selection {
 
 /// What happens to selected files that the new version does not have.
 enum class ExtraFiles {
-    kMove,  ///< those that a push created are deleted, and the others move to NAME.extra
+    kMove,  ///< those that a push of the same source created are deleted, and the others move to NAME.extra
     kDelete,
     kKeep,
 };
@@ -38,6 +38,7 @@ struct ReplacementRules {
     /// With `fill`: the entries are files that the user named one by one.
     bool named_files = false;
     bool checksum = false;  ///< what earlier pushes verified is read again
+    std::string source{};   ///< a digest of its path at the origin
 };
 
 /// What a replacement did, or would do, apart from writing the new version. A directory counts as moved or

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "client/content/hard_links.hpp"
 #include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
@@ -47,12 +48,20 @@ void log_moved_aside(const fs::path& from, const fs::path& to) {
                  {{"path", from.string()}, {"to", to.string()}});
 }
 
-void move_obstacles(const UpdatePlan::Paths& obstacles, const fs::path& live, const fs::path& name,
+void move_obstacles(const RepairPlan& plan, const fs::path& live, const fs::path& name,
                     const fs::path& scratch) {
-    if (obstacles.contains("")) return log_moved_aside(live, move_to_extra(live, name));
+    // A link leaves no moment in which the file is missing.
+    const auto link = [&](const std::string& path, const fs::path& to) {
+        return plan.kept.contains(path) && add_hard_link(path_below(live, path), to) == 0;
+    };
+    UpdatePlan::Paths obstacles = plan.obstacles;
+    obstacles.insert(plan.kept.begin(), plan.kept.end());
+    if (obstacles.empty()) return;
+    delete_all(scratch);
+    if (obstacles.contains(""))
+        return log_moved_aside(live, move_to_extra(link("", scratch) ? scratch : live, name));
     UpdatePlan::Paths directories;
     for (const std::string& path : obstacles) add_ancestors(path, directories);
-    delete_all(scratch);
     for (const std::string& path : directories)
         create_directory_for(path_below(live, path), path_below(scratch, path));
     // What moves must not become readable for more users.
@@ -65,7 +74,8 @@ void move_obstacles(const UpdatePlan::Paths& obstacles, const fs::path& live, co
         const WritableDirectory source(from.parent_path());
         const WritableDirectory target(to.parent_path());
         const WritableDirectory entry(from);
-        if (const int reason = move_to_free_name(from, to)) throw file_error(from.string(), reason);
+        if (const int reason = link(path, to) ? 0 : move_to_free_name(from, to))
+            throw file_error(from.string(), reason);
         log_moved_aside(from, to);
     }
     for (const std::string& path : directories) require_stored_renames(path_below(extra, path));
@@ -108,9 +118,8 @@ RepairPlan plan_exact_repair(const fs::path& staged, const fs::path& live, const
 }
 
 void RepairPlan::keep_replaced(const fs::path& live, const UpdatePlan::Paths& superseded) {
-    std::erase_if(replaced, [&](const std::string& path) {
-        return !superseded.contains(path) && type_at(live, path) == S_IFREG && obstacles.insert(path).second;
-    });
+    for (const std::string& path : replaced)
+        if (!superseded.contains(path) && type_at(live, path) == S_IFREG) kept.insert(path);
 }
 
 RepairPlan plan_file_repair(const fs::path& staged, const fs::path& live, const UnchangedFiles& unchanged,
@@ -132,7 +141,7 @@ RepairPlan plan_file_repair(const fs::path& staged, const fs::path& live, const 
 
 void begin_repair(const RepairPlan& plan, const fs::path& live, const fs::path& name,
                   const fs::path& scratch) {
-    if (!plan.obstacles.empty()) move_obstacles(plan.obstacles, live, name, scratch);
+    move_obstacles(plan, live, name, scratch);
     for (const std::string& path : plan.replaced)
         log::warning("replacing a file that differs from the torrent's",
                      {{"path", path_below(live, path).string()}});

@@ -14,8 +14,9 @@ struct RepairPlan {
     UpdatePlan update;            ///< only for a whole tree
     UpdatePlan::Paths replaced;   ///< existing files and links that give way to one of the same type
     UpdatePlan::Paths obstacles;  ///< existing entries that must move aside before the update
+    UpdatePlan::Paths kept;       ///< replaced files that first get a name beside the obstacles
 
-    /// Makes obstacles of the replaced regular files, except for the `superseded` ones.
+    /// Keeps the replaced regular files, except for the `superseded` ones.
     void keep_replaced(const std::filesystem::path& live, const UpdatePlan::Paths& superseded);
 };
 

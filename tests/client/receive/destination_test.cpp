@@ -100,7 +100,8 @@ TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
     Destination restarted(stored);
     EXPECT_TRUE(recover_delivery(restarted, parsed, [] {}));
     EXPECT_EQ(fs::file_size(folder / "to/show/a"), 2 * kPieceSize);
-    EXPECT_EQ(fs::file_size(folder / "to/show.extra/result"), kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "to/show.extra/a"), kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "to/show.extra.2/result"), kPieceSize);
 }
 
 TEST_F(DestinationTest, NeverWritesThroughALinkInTheStagingDirectory) {

@@ -64,7 +64,7 @@ class Repair(DaemonTest):
         daemon, named = self.repair()
         self.assertEqual(read_files(self.data), LISTED | MINE)
         self.assertEqual((named, replaced(daemon)), ([str(self.data / "a")],) * 2)
-        self.assertFalse(self.extra.exists())
+        self.assertEqual(read_files(self.extra), {"a": b"partial"})
 
     def test_keep_old_gets_the_replaced_files(self):
         write(self.data, {**LISTED, "a": b"partial", **MINE})
@@ -100,7 +100,7 @@ class Repair(DaemonTest):
         daemon.rpc("torrent-add", metainfo=base64.b64encode(self.manifest.read_bytes()).decode(), files_unwanted=[1])
         self.assertEqual(self.resume(daemon), [str(self.data / "sub/c")])
         wait_until(lambda: self.get(daemon, 1, "doneDate"), "the delivery")
-        self.assertEqual((read_files(self.data), read_files(self.extra)), ({**LISTED, "b": b"my own b", **MINE}, {"a/inside": b"mine"}))
+        self.assertEqual((read_files(self.data), read_files(self.extra)), ({**LISTED, "b": b"my own b", **MINE}, {"a/inside": b"mine", "sub/c": b"old"}))
         self.assertEqual(replaced(daemon), [str(self.data / "sub/c")])
 
     def test_content_that_was_complete_and_then_changed(self):
@@ -114,6 +114,7 @@ class Repair(DaemonTest):
         self.assertEqual(daemon.rpc("torrent-start"), {"replacing": [{"id": 1, "count": 1, "paths": [str(self.data / "b")]}]})
         self.wait_for(daemon, "seeding")
         self.assertEqual((read_files(self.data), replaced(daemon)), (LISTED | MINE, [str(self.data / "b")]))
+        self.assertEqual(read_files(self.extra), {"b": b"x" * PIECE})
 
     def test_a_directory_that_appeared_during_the_download(self):
         seed = self.withholding_seed(self.manifest, self.content)

@@ -208,7 +208,7 @@ class ChangedContent(UpdateTest):
             file.seek(5 * MIB)
             file.write(b"changed")
         # A seed that does not know: its state says that all is as it was.
-        self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps({**self.saved(1), "content_mark": "0"}))
+        self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps({**self.saved(1), "content_mark": "0", "content_ctime": "0"}))
         liar = self.daemon()
         address = liar.wait_for(r"listening for peers address=(127\.0\.0\.1:\d+)").group(1)
         got = self.run_program("shoal", "get", self.old_torrent, "-o", self.folder / "target", "--peer", address, "--listen", "127.0.0.1:0",

@@ -89,6 +89,8 @@ class DormantTorrents(DaemonTest):
         damaged = b"changed" + self.content.read_bytes()[7:]
         self.content.write_bytes(damaged)
         os.utime(self.content, ns=(before.st_atime_ns, before.st_mtime_ns))
+        # As in a record of 0.6.0, which shows no such edit.
+        self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps({**self.saved(1), "content_ctime": "0"}))
         daemon = self.dormant_daemon()
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it is loaded")
         self.shoal(daemon, "verify", "1")

@@ -67,6 +67,8 @@ TEST(Waves, AHostThatHasLongBeenSilentCountsOnlyIfItHasTheLabelOrUsesTheRelease)
     EXPECT_EQ(missing(), 0U);
     dead.current = 7;
     EXPECT_EQ(missing(), 1U);
+    EXPECT_EQ(progress_of({dead}, {channel::kBuckets, {}, {}}, "c", {7}, 21, 100, true).skipped.size(), 1U)
+        << "it died before the release that is rolled back";
     dead.current = 6;
     dead.labels = {"canary"};
     EXPECT_EQ(missing(), 1U);

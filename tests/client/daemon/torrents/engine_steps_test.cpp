@@ -171,6 +171,45 @@ TEST_F(EngineSteps, NoticeAWriteRightAfterTheRename) {
     EXPECT_EQ(read_file(file, 1 << 20), std::string(kFileBytes, 'x'));
 }
 
+TEST_F(EngineSteps, NoticeAWriteDuringACheck) {
+    const TorrentNumber number = add();
+    deliver(1);
+    engine_->handle(client::ContentMoved{1, downloads_});
+    const std::filesystem::path file = downloads_ / "show/b";
+    const auto touch = [&] { last_write_time(file, last_write_time(file) + std::chrono::seconds(1)); };
+    touch();
+    engine_->tick();
+    touch();
+    swarm_->calls.clear();
+    engine_->handle(client::ContentChecked{1});
+    say(1, client::TorrentActivity::State::kFinished);
+    EXPECT_THAT(swarm_->calls, Contains("recheck 1"));
+    EXPECT_FALSE(engine_->view(number).delivered);
+}
+
+TEST_F(EngineSteps, WaitForDeliveredContentThatIsMissingAtTheStart) {
+    const TorrentNumber number = add();
+    deliver(1);
+    engine_->handle(client::ContentMoved{1, downloads_});
+    engine_->flush_state();
+    std::filesystem::rename(downloads_ / "show", folder_ / "unmounted");
+    restart();
+    EXPECT_EQ(engine_->view(number).trouble_reason, TroubleReason::kMissing);
+    EXPECT_THAT(swarm_->torrents, IsEmpty());
+    std::filesystem::rename(folder_ / "unmounted", downloads_ / "show");
+    for (int tick = 0; tick < 20; ++tick) engine_->tick();
+    EXPECT_EQ(engine_->view(number).trouble, TroubleKind::kNone);
+    expect_content();
+}
+
+TEST_F(EngineSteps, ListTheTrackersOfATorrentThatWaitsForItsTurn) {
+    for (std::size_t one = 0; one < JoinQueue::kUnderWay; ++one) add(std::to_string(one));
+    AddRequest request;
+    request.manifest = "d8:announce10:http://t/a" + manifest().substr(1);
+    EXPECT_THAT(engine_->trackers(engine_->add(request).number),
+                ElementsAre(testing::Field(&TrackerView::announce, "http://t/a")));
+}
+
 TEST_F(EngineSteps, RepairAModeThatWasVerifiedWhileItsChangeWasBeingChecked) {
     AddRequest request;
     request.manifest = manifest();
