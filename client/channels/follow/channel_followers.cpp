@@ -356,7 +356,8 @@ void ChannelFollowers::unfollow(std::string_view channel) {
                     "'shoal follow' lists the followed channels");
     Followed& one = found->second;
     // First what a restart would read.
-    store_.remove(channel);
+    const FollowRecord& record = one.follower->record();
+    store_.remove(channel, record.releases.all().empty() ? nullptr : &record);
     stop(one);
     departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
                     std::chrono::steady_clock::now());

@@ -99,10 +99,14 @@ void FollowStore::back_up(std::string_view channel, const FollowRecord& record) 
                  {{"channel", std::string(channel)}, {"why", failure.what()}});
 }
 
-void FollowStore::remove(std::string_view channel) const {
+void FollowStore::remove(std::string_view channel, const FollowRecord* left) const {
     backed_up_.erase(std::string(channel));
     for (const char* const ending : {".json", ".hooks"})
         if (!backup_.empty()) remove_file(backup_ / kFolder / file_name(channel, ending));
+    // Unlike save_unfollowed(), this needs no free space.
+    if (std::error_code ignored; left != nullptr)
+        std::filesystem::rename(folder_ / file_name(channel, ".json"), folder_ / unfollowed_name(*left),
+                                ignored);
     remove_file(folder_ / file_name(channel, ".json"));
     remove_hooks(channel);
     sync_folder(folder_);
@@ -112,7 +116,7 @@ void FollowStore::save_unfollowed(const FollowRecord& record) const {
     try {
         write_file_atomically(folder_ / unfollowed_name(record), write_record(record), Overwrite::kYes, 0600);
     } catch (const Error& failure) {
-        log::warning("'shoal clean' will not find these releases",
+        log::warning("'shoal clean' may not find these releases",
                      {{"directory", record.folder}, {"why", failure.what()}});
     }
 }

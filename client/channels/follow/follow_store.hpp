@@ -27,7 +27,8 @@ class FollowStore {
     void save_unfollowed(const FollowRecord& record) const;
     void forget_unfollowed(const FollowRecord& record) const;
     void save(std::string_view channel, const FollowRecord& record) const;
-    void remove(std::string_view channel) const;
+    /// @param left  its record, if that is to stay as an unfollowed one
+    void remove(std::string_view channel, const FollowRecord* left = nullptr) const;
     /// On a joined host, copies a channel's settings and the host's id to backup_directory(), unless they are
     /// there already. save() does that too. A failure is only logged.
     void back_up(std::string_view channel, const FollowRecord& record) const;

@@ -237,7 +237,8 @@ bool KeptReleases::may_be_needed(const LocalRelease& release) const {
 
 bool KeptReleases::is_in_use(const LocalRelease& release) {
     return release.complete &&
-           (engine_.has_source_below(folders_.path(release.folder)) ||
+           (folders_.contains_mount(release.folder) ||
+            engine_.has_source_below(folders_.path(release.folder)) ||
             readers_.is_in_use(release.target(), engine_.steady_now()) ||
             readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.steady_now()));
 }

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <memory>
@@ -12,10 +13,13 @@
 #include <system_error>
 
 #include "client/channels/follow/linked_tree.hpp"
+#include "client/receive/update/repair.hpp"
 #include "common/base/error.hpp"
+#include "common/base/log.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/list_directory.hpp"
+#include "common/posix/mount_table.hpp"
 #include "common/posix/rename.hpp"
 
 namespace shoal::daemon {
@@ -25,6 +29,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* kGone = ".gone-";
 constexpr const char* kNext = ".current.next";
+constexpr const char* kNextExtra = ".extra.next";
 constexpr const char* kTree = ".tree-";
 constexpr const char* kTreeMarker = ".linked-";
 
@@ -222,11 +227,40 @@ void ReleaseFolders::make_writable(std::string_view release) const {
     });
 }
 
+bool ReleaseFolders::contains_mount(std::string_view release) const {
+    std::error_code error;
+    const std::string real = fs::canonical(folder_ / release, error).string();
+    return !error && std::ranges::any_of(mounts_around(real), [&](const Mount& mount) {
+        return mount.point.starts_with(real + "/");
+    });
+}
+
+void ReleaseFolders::keep_later_files(std::string_view release, const struct stat& directory) const {
+    const fs::path root = folder_ / release;
+    // make_read_only() has changed the directory last.
+    const std::int64_t completed_ns = nanoseconds_of(directory.st_ctim);
+    client::RepairPlan plan;
+    for_all(root, [&](const std::string& path, const struct stat& info) {
+        const bool moved_here = (info.st_mode & S_IWUSR) != 0 && nanoseconds_of(info.st_ctim) > completed_ns;
+        if (!S_ISDIR(info.st_mode) && (moved_here || nanoseconds_of(info.st_mtim) > completed_ns))
+            plan.obstacles.insert(path.substr(root.native().size() + 1));
+    });
+    client::begin_repair(plan, root, root, folder_ / kNextExtra);
+}
+
 fs::path ReleaseFolders::hide(std::string_view release) const {
     const fs::path from = folder_ / release;
     fs::path to = folder_ / (kGone + std::string(release));
     struct stat info {};
     if (::lstat(from.c_str(), &info) != 0) return {};
+    try {
+        if (S_ISDIR(info.st_mode) && (info.st_mode & S_IWUSR) == 0) keep_later_files(release, info);
+    } catch (const Error& failure) {
+        // Such as another user's directory, which could not be deleted either.
+        log::warning("a whole release is moved aside",
+                     {{"to", client::move_to_extra(from, from).string()}, {"why", failure.what()}});
+        return {};
+    }
     std::error_code error;
     for (int number = 2; fs::exists(fs::symlink_status(to, error)); ++number)
         to = folder_ / fmt::format("{}{}.{}", kGone, release, number);

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <sys/stat.h>
+
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -15,6 +17,7 @@ namespace shoal::daemon {
 ///
 ///     current     a relative link to the files of the current release: "43/today"; or a folder, as below
 ///     42/ 43/     a folder a release, read-only from when it is complete
+///     42.extra/   files that others wrote into that release
 ///     .gone-41/   one that is being deleted
 ///
 /// With Placement::kExchange no reader needs to follow a link: `current` is a folder with hard links to the
@@ -54,13 +57,17 @@ class ReleaseFolders {
     /// Files that have another name stay read-only, because another release may share them.
     void make_writable(std::string_view release) const;
 
-    /// Out of sight at once; the caller deletes what it returns. Empty: it was not there.
+    /// Whether a file system is mounted inside it.
+    [[nodiscard]] bool contains_mount(std::string_view release) const;
+    /// Out of sight at once; the caller deletes what it returns. Empty: it was not there. Files that were
+    /// written after it became read-only first move to "43.extra".
     [[nodiscard]] std::filesystem::path hide(std::string_view release) const;
     /// What a daemon that was killed has left hidden.
     [[nodiscard]] std::vector<std::filesystem::path> hidden() const;
     void remove_stale_markers() const;
 
   private:
+    void keep_later_files(std::string_view release, const struct stat& directory) const;
     void point_link_to(std::string_view content) const;
     void put_tree_of(std::string_view content) const;
     /// `next` becomes `current`, and what that was is called `next` then. False: there was none.

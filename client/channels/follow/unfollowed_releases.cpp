@@ -35,6 +35,8 @@ bool clean_directory(const FollowRecord& record, const channel::Root& root, Rele
         if (readers.is_in_use(release->target(), 0) ||
             readers.is_in_use(is_current ? "current" : ReleaseFolders::tree_name(folder), 0))
             one.kept = "a program uses it";
+        else if (folders.contains_mount(folder))
+            one.kept = "a file system is mounted in it";
         else if (deletion != ReleaseDeletion::kAll && (is_current || ReleaseReaders::are_mounts_hidden()))
             one.kept = "it may be in use; 'shoal unfollow " + root.name + " --delete-content' deletes it";
         if (one.kept.empty() && deletion != ReleaseDeletion::kNone)

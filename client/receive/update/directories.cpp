@@ -1,5 +1,6 @@
 #include "client/receive/update/directories.hpp"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <functional>
@@ -48,8 +49,13 @@ void delete_all(const fs::path& path) {
     std::error_code error;
     // Folders first: what is in them can only be deleted where they may be written to.
     const std::function<void(const fs::path&)> open = [&](const fs::path& folder) {
-        if (struct stat info{}; ::lstat(folder.c_str(), &info) == 0)
-            change_mode(folder, info.st_mode | S_IRWXU);
+        struct statx info {};
+        if (::statx(AT_FDCWD, folder.c_str(), AT_SYMLINK_NOFOLLOW, STATX_MODE, &info) != 0) return;
+        if (folder != path && (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
+            throw Error(ExitCode::kFileSystem, path.string(),
+                        "is not deleted, because it contains the mount point " + folder.string(),
+                        "unmount that");
+        change_mode(folder, info.stx_mode | S_IRWXU);
         for (fs::directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error))
             if (!entry->is_symlink() && entry->is_directory()) open(entry->path());
     };

@@ -3,10 +3,12 @@
 import json
 import os
 import shutil
+import subprocess
 import unittest
 
 from clip_support import ClipCase
 from shoal_testing.processes import wait_until
+from shoal_testing.tools import tool
 from tree_support import LOCAL, describe
 
 
@@ -91,6 +93,17 @@ class Copies(ClipCase):
         self.assertEqual((self.host.to / "1.extra" / "adapter").read_text(), "a week of tuning")
         items = json.loads(self.shoal("disk", "--json", "--rpc", self.host.rpc))
         self.assertIn(str(self.host.to / "1.extra"), [item["path"] for item in items if item["kind"] == "extra"])
+
+    def test_deleting_a_release_spares_a_mounted_data_set_and_a_users_file(self):
+        self.shoal("unfollow", "camera/latest", "--rpc", self.host.rpc)
+        release = self.host.to / "1" / "clips"
+        (release / "adapter").write_text("mine")
+        data = self.mount(release / "data", "--bind", self.clips)
+        self.assertIn("mounted", self.shoal("unfollow", "camera/latest", "--delete-content", "--rpc", self.host.rpc, code=5))
+        subprocess.run([tool("umount"), data], check=True)
+        self.assertEqual(sorted(os.listdir(self.clips)), ["a", "b"])
+        self.shoal("unfollow", "camera/latest", "--delete-content", "--rpc", self.host.rpc)
+        self.assertEqual([str(path.relative_to(self.host.to)) for path in self.host.to.rglob("*") if path.is_file()], ["1.extra/clips/adapter"])
 
 
 if __name__ == "__main__":

@@ -60,6 +60,15 @@ class ExtraFiles(ExistingCase):
         self.assertEqual(self.texts("model.extra"), {"edited": "edited", "sub/deep/notes": "sub/deep/notes", "backup": "pushed"})
         self.assertEqual(self.texts("model.extra.2"), {"later": "later"})
 
+    def test_the_files_of_another_source_move_aside(self):
+        (self.source / "run-a").write_text("a")
+        self.push("a")
+        (self.source / "run-a").unlink()
+        (self.folder / "run-b").mkdir()
+        self.source = self.source.rename(self.folder / "run-b" / self.source.name)
+        self.push("a")
+        self.assertEqual((tree(self.model), self.texts("model.extra")), (tree(self.source), {"run-a": "a"}))
+
     def test_keep_extra_leaves_them_and_delete_discards_them(self):
         notes = self.own("sub/notes")
         self.assertEqual([self.done("--keep-extra")["outcome"] for _ in range(2)], ["replaced", "unchanged"])
