@@ -95,8 +95,8 @@ class OldReleases(RestrictedCase):
         self.assertFalse((machine.to / "1" / "set").exists())
         self.advance(machine, 4)
         for number in "23":
-            self.shoal("pause", number, "--rpc", machine.rpc)  # or the next change would start a check
             os.chown(machine.to / number / "set" / "sub", 0, -1)
+            machine.daemon.wait_for(f"content is the same as before id={number} ")
         error = self.shoal("remove", "2", "3", "--delete-content", "--rpc", machine.rpc, code=5)
         for number in "23":
             self.assertIn(f"/{number}/set: Permission denied", error)
