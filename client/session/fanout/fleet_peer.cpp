@@ -63,9 +63,12 @@ bool FleetPeer::on_handshake(lt::span<const char>) {
 }
 
 bool FleetPeer::on_extension_handshake(const lt::bdecode_node& message) {
-    // BEP 10 allows further handshakes, which change nothing here.
-    if (std::exchange(has_handshake_, true)) return true;
     const PeerHandshake handshake = read_handshake(message);
+    if (std::exchange(has_handshake_, true)) {
+        // BEP 10 allows further handshakes. They may add the message for slots, and change no role.
+        if (const auto torrent = torrent_.lock(); torrent && slot) slot->on_peer_handshake(handshake);
+        return true;
+    }
     any_role([&](auto& role) {
         if constexpr (requires { role->on_peer_handshake(handshake); })
             if (!role->on_peer_handshake(handshake)) role = nullptr;

@@ -52,7 +52,7 @@ void SlotPeer::add_handshake(lt::entry& handshake) {
 }
 
 bool SlotPeer::on_peer_handshake(const PeerHandshake& handshake) {
-    if (handshake.slots_id == 0 || !torrent_.wants_everything()) return true;
+    if (equal_ || handshake.slots_id == 0 || !torrent_.wants_everything()) return true;
     equal_ = true;
     if (id_) slots_.remove(*id_);
     id_ = slots_.add(connection_, handshake.slots_id);

@@ -30,7 +30,7 @@ class ReleaseEngine : public FakeEngine {
         const manifest::Manifest facts = request.magnet.empty()
                                              ? manifest::parse_manifest(request.manifest, "it")
                                              : linked(request.magnet);
-        if (const auto known = find(facts.info_hash_v1)) return {*known, true};
+        if (const auto known = find_in(facts.info_hash_v1, request.folder)) return {*known, true};
         const TorrentNumber number = table.empty() ? 1 : table.rbegin()->first + 1;
         Torrent& torrent = insert(number, facts.name);
         torrent.view.hash = facts.info_hash_v1;

@@ -120,21 +120,18 @@ TEST_F(TooLargeReleaseTest, DoesNotFailTheReleaseThatHasSupersededIt) {
     EXPECT_EQ(wish, release(3).release.name());
 }
 
-TEST_F(ReleaseFetchTest, CopiesWhatTheDaemonHasElsewhere) {
+TEST_F(ReleaseFetchTest, GetsACopyOfItsOwnOfWhatTheDaemonHasElsewhere) {
     start();
     AddRequest publishers;
     publishers.manifest = release(1).manifest;
     publishers.folder = folder.path().string();
     files.add(publishers);
-    say(head(1, 1));
-    follower->take_package(channel::write_package(release(1).release, release(1).manifest), "the tracker");
-    EXPECT_THAT(follower->view().why, HasSubstr("is not complete"));
     files.complete(1);
-    files.clock += 10;
-    follower->tick();
+    say(head(1, 1));
     serve();
     EXPECT_EQ(current(), "v1");
-    EXPECT_EQ(files.table.size(), 1u) << "it is served from there";
+    ASSERT_EQ(files.table.size(), 2U);
+    EXPECT_NE(files.table.at(2).view.folder, publishers.folder);
 }
 
 TEST_F(ReleaseFetchTest, WithoutATrackerTheManifestComesFromPeers) {
