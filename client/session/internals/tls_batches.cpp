@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <boost/asio/buffers_iterator.hpp>
 #include <boost/version.hpp>
+#include <chrono>
 #include <libtorrent/peer_connection_handle.hpp>
 #include <memory>
 #include <string>
@@ -85,24 +86,50 @@ void join_front(lt::aux::chained_buffer& queue) {
     queue.prepend_buffer(std::move(joined), length);
 }
 
+/// Detects one direction of a connection that is fast enough for its system calls to matter. The library's
+/// rates are a second old, and a transfer on a fast link may be over by then.
+class FastFlow {
+  public:
+    /// Returns whether the flow has been fast at any time.
+    bool count(int bytes) {
+        if (bytes_ >= kMinBytes) return true;
+        if (const auto now = std::chrono::steady_clock::now(); now - start_ > kInterval) {
+            start_ = now;
+            bytes_ = 0;
+        }
+        bytes_ += bytes;
+        return false;
+    }
+
+  private:
+    // 20 Mbit/s, at which the small buffers cost about 250 more calls in a second.
+    static constexpr int kMinBytes = 256 * 1024;
+    static constexpr std::chrono::milliseconds kInterval{100};
+
+    std::chrono::steady_clock::time_point start_;
+    int bytes_ = 0;
+};
+
 /// The connection owns this plugin and the stream.
 template <typename Stream>
 class BatchedPeer : public lt::peer_plugin {
   public:
     BatchedPeer(lt_private::peer_connection& peer, Stream& stream) : peer_(peer), stream_(stream) {}
 
-    bool on_piece(const lt::peer_request&, lt::span<const char>) override {
+    bool on_piece(const lt::peer_request& block, lt::span<const char>) override {
         if constexpr (HasKnownBuffers<Stream>) {
-            if (!has_large_input_ && is_idle(stream_.core_.pending_read_)) enlarge_input();
+            if (!has_large_input_ && input_.count(block.length) && is_idle(stream_.core_.pending_read_))
+                enlarge_input();
         }
         return false;
     }
 
     /// A write has just ended, and the next one follows this call.
-    void sent_payload(int) override {
+    void sent_payload(int bytes) override {
         join_front(peer_.m_send_buffer);
         if constexpr (HasKnownBuffers<Stream>) {
-            if (!has_large_output_ && is_idle(stream_.core_.pending_write_)) enlarge_output();
+            if (!has_large_output_ && output_.count(bytes) && is_idle(stream_.core_.pending_write_))
+                enlarge_output();
         }
     }
 
@@ -153,6 +180,8 @@ class BatchedPeer : public lt::peer_plugin {
 
     lt_private::peer_connection& peer_;
     Stream& stream_;
+    FastFlow input_;
+    FastFlow output_;
     bool has_large_input_ = false;
     bool has_large_output_ = false;
 };

@@ -7,7 +7,7 @@ namespace shoal::client::internals {
 
 /// Makes TLS connections over TCP send and receive several records with one system call. Asio otherwise sends
 /// each block of 16 KiB as two records with two calls, and receives 17 KiB at a time. A connection gets the
-/// larger buffers with its first block in that direction. One object serves all torrents.
+/// larger buffers, 170 kB in all, only for a direction that is fast. One object serves all torrents.
 class TlsBatches : public lt::torrent_plugin {
   public:
     std::shared_ptr<lt::peer_plugin> new_connection(const lt::peer_connection_handle& connection) override;
