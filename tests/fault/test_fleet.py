@@ -24,9 +24,9 @@ class FleetCase(unittest.TestCase):
         shutil.rmtree(logs)
         return episode
 
-    def play_in_turn(self, *steps):
+    def play_in_turn(self, *steps, fleet=""):
         """The fleet settles after each argument, whose steps have semicolons between them."""
-        script = Script.parse("\nsettle\n".join(["fleet\npublish v1 ci", *steps]).replace(";", "\n"))
+        script = Script.parse("\nsettle\n".join([f"fleet {fleet}\npublish v1 ci", *steps]).replace(";", "\n"))
         self.assertEqual(self.play(script).counts.total(), len(script.steps), "a step was skipped")
 
 
@@ -97,6 +97,22 @@ class UnfinishedJobs(FleetCase):
 
     def test_a_release_that_does_not_fit_does_not_fail_its_correction(self):
         self.play_in_turn("publish v2-all-size operator nowait", "canary v3 50%,100%", "expect v3")
+
+
+class Wear(FleetCase):
+    def test_a_promoted_release_is_repaired_in_a_containers_volume(self):
+        for place in ("link", "exchange"):
+            self.play_in_turn("publish-staging v2", "publish v2 ci", "start-container node1; edit node1 releases write",
+                              "write-notes node1 releases; delete node1 releases large", fleet=f"staging=1 files=60 place={place}")
+
+    def test_a_rollback_checks_a_release_that_is_not_seeded(self):
+        self.play_in_turn("publish v2 ci", "pause 3; delete node1 releases large", "rollback ci", "expect v1", fleet="seed_limits=1")
+
+    def test_a_missing_download_waits_for_its_user(self):
+        self.play_in_turn("add node1,node2 c1; wait; delete node1 downloads directories; stop node1; heal; mount-late node2; pause 3")
+
+    def test_edits_and_mounted_data_are_kept(self):
+        self.play_in_turn("add node1 c1; wait; edit node1 downloads replace; repeat add; clean node1", "mount-data node2 releases; publish v2 ci")
 
 
 class Mirrors(FleetCase):

@@ -31,7 +31,7 @@ class Checks(ProgramTest):
         self.assertEqual(checker.leftovers(machine, ["/model"]), ["node1 still has /model/.shoal-0123"])
 
     def test_versions_after_a_power_cut(self):
-        machine = types.SimpleNamespace(name="node1", path=lambda path: self.folder / path[1:], damaged=set(), deleted_from=set(),
+        machine = types.SimpleNamespace(name="node1", path=lambda path: self.folder / path[1:], damaged=set(), edited=set(), deleted_from=set(),
                                         delivered={f"{PUSHED}/model"})
         check = (checker.check_whole_versions, machine, lambda name: {"version": name.encode(), "weights": name.encode()})
         self.assert_violates(checker.TRUTH, *check)

@@ -9,7 +9,7 @@ from shoal_testing.tools import tool
 
 from .channel import FILE, NAME
 from .checker import RECOVERY, REFUSED, require
-from .machine import DATABASE, PUSHED, SERVICE
+from .machine import DATABASE, SERVICE
 from .script import action, skip_unless
 
 _BACK_UP = "import sqlite3, sys; sqlite3.connect(sys.argv[1], timeout=60).backup(sqlite3.connect(sys.argv[2]))"
@@ -61,13 +61,6 @@ class Administration:
             self._channel.administer("channel", "forget", NAME, row["host"], "--token-file", self._testbed.token_file)
         self._testbed.hosts.remove(machine)
         self._channel.counted.remove(machine)
-
-    @action
-    def write_notes(self, name):
-        """A user keeps a file inside the pushed directory."""
-        machine = self._testbed.responding(name)
-        skip_unless(not machine.suffered and not machine.has_transfers and machine.path(f"{PUSHED}/model").exists())
-        machine.add_user_file(f"{PUSHED}/model")
 
     @action
     def replace_key(self):

@@ -42,7 +42,8 @@ class Channel:
         self.register()
 
     def register(self):
-        self.administer("channel", "register", FILE, "--token-file", self._testbed.token_file)
+        for file in sorted(self._testbed.operator.glob("*.channel")):
+            self.administer("channel", "register", file, "--token-file", self._testbed.token_file)
 
     def follow(self, machine):
         hook = self._testbed.programs / "hook"
@@ -104,7 +105,7 @@ class Channel:
             return name is not None and not content.rejects(machine.name, name) and (machine, name) not in self.refused
 
         def is_available(name):
-            return name in self.served or self.holders(name)
+            return name in self.served or set(self.holders(name)) - set(self._testbed.with_seed_limit)
 
         if current and (wrong := checker.difference(machine.path(RELEASES) / "current", self._testbed.files(current), machine.damaged)):
             return wrong

@@ -62,7 +62,7 @@ def check_copy(claim, machine, directory, files):
 
 def check_whole_versions(machine, files_of):
     """After a power cut, before any program runs: each final path holds one whole version, and what was called verified is there."""
-    directories = {f"{area}/{path.name}" for area in (GOT, DOWNLOADS) for path in machine.path(area).glob("c*")}
+    directories = {f"{area}/{path.name}" for area in (GOT, DOWNLOADS) for path in machine.path(area).glob("c*") if "." not in path.name}
     for directory in sorted(directories | machine.delivered | {f"{PUSHED}/model", f"{RELEASES}/current"}):
         area, path = os.path.dirname(directory), machine.path(directory)
         deleted = area in machine.deleted_from
@@ -73,7 +73,7 @@ def check_whole_versions(machine, files_of):
         require(name or deleted, NO_LOSS, f"after a power cut, {machine.name}:{directory} has no version")
         # `get` may have selected one file, and a daemon may have begun a removal.
         may_lack = deleted or area == GOT or (area == DOWNLOADS and directory not in machine.delivered)
-        wrong = name and difference(path, files_of(name), machine.damaged, may_lack)
+        wrong = name and difference(path, files_of(name), machine.damaged | machine.edited, may_lack)
         require(not wrong, NO_LOSS, f"after a power cut, in {machine.name}:{directory}, {wrong}")
 
 

@@ -16,9 +16,10 @@ def rejects(host, name):
 
 @functools.lru_cache(maxsize=12)
 def files_of(name, configuration):
-    """One file is the same in all contents, so that updates have something to reuse."""
+    """Most files are the same in all contents, so that updates have something to reuse."""
     size = configuration.kib << 10
     return {"version": f"{name}\n".encode(),
+            **{f"layers/{number // 50}/{number}": b"%d\n" % number for number in range(configuration.files)},
             "vocabulary": random.Random(0).randbytes(size // 4 + 1),
             WEIGHTS: random.Random(name).randbytes(configuration.disk_size if name.endswith("-size") else size * 3 // 4)}
 

@@ -18,7 +18,7 @@ EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
 class Disk:
     def __init__(self, host, size):
         self._host, self._image = host, host.directory / "disk.img"
-        run([tool("mkfs.ext4"), "-q", "-b", _BLOCK, "-m", 0, "-N", 4096, "-J", "size=4", self._image, f"{size >> 10}k"], check=True)
+        run([tool("mkfs.ext4"), "-q", "-b", _BLOCK, "-m", 0, "-N", min(size // _BLOCK, 32768), "-J", "size=4", self._image, f"{size >> 10}k"], check=True)
         self._mount()
 
     def _mount(self):

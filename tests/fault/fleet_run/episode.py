@@ -14,6 +14,7 @@ from . import checker
 from .administration import Administration
 from .channel import Channel
 from .checker import NO_LOSS, RECOVERY, TRUTH, require
+from .containers import Containers
 from .disk import entries_below
 from .faults import Faults
 from .file_changes import FileChanges
@@ -22,6 +23,7 @@ from .machine import DOWNLOADS, USER
 from .outsiders import Outsiders
 from .releases import Releases
 from .script import Script, Skipped, action, actions_of
+from .staging_channel import StagingChannel
 from .testbed import Testbed
 from .transfers import Transfers
 
@@ -66,15 +68,18 @@ class Episode:
         self._channel = Channel(testbed, self._jobs)
         self._transfers = Transfers(testbed, self._jobs)
         administration = Administration(testbed, self._jobs, self._channel)
-        self._faults = Faults(testbed, self._channel, administration)
-        self._changes = FileChanges(testbed, self._transfers)
+        self._faults = Faults(testbed, self._channel, administration, self._transfers)
+        self._containers = Containers(testbed)
+        self._changes = FileChanges(testbed, self._jobs, self._transfers, self._containers)
+        self._staging = StagingChannel(testbed, self._channel, administration)
         self._outsiders = Outsiders(testbed, self._jobs, self._channel, self._transfers)
         self._channel.create()
         for machine in testbed.hosts:
             self._channel.follow(machine)
+        self._staging.create()
         self.settle()
         return actions_of(self, self._jobs, self._transfers, Releases(testbed, self._jobs, self._channel), administration, self._faults,
-                          self._changes, self._outsiders)
+                          self._changes, self._containers, self._staging, self._outsiders)
 
     def _log(self, line):
         with open(self._logs / "steps.log", "a", encoding="utf-8") as log:
@@ -130,7 +135,10 @@ class Episode:
         self._await(self._changes.unnoticed_damage, TRUTH)
         self._await(self._channel.unsettled)
         self._channel.note_settled()
-        self._changes.check_containers()
+        self._await(self._staging.unsettled_staging)
+        self._containers.check()
+        self._changes.check_edits()
+        self._transfers.check_missing()
         for machine in self.testbed.machines.values():
             machine.suffered, machine.lost_files, machine.rebooted, machine.damaged_packets = [], False, False, False
         self._transfers.repeat_all()
@@ -139,10 +147,11 @@ class Episode:
         self.wait()
         self._transfers.stop_seeds()
         self._await(self._leftovers)
+        self._transfers.remove_edits()
         self._transfers.sync_removals()
         for machine in self.testbed.machines.values():
             checker.check_user_files(machine)
-            machine.damaged, machine.has_transfers = set(), False
+            machine.damaged, machine.edited, machine.has_transfers = set(), set(), False
             machine.delivered = {path for path in machine.delivered if os.path.dirname(path) not in machine.deleted_from}
             machine.deleted_from = set()
         for machine in self._servers():

@@ -15,12 +15,13 @@ import uuid
 from shoal_testing.bad_cable import bad_cable
 from shoal_testing.network import host_qdisc, switch_qdisc
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.service_sandbox import DYNAMIC_USER
 from shoal_testing.sshd import DISK
 from shoal_testing.tools import tool
 
 from . import checker
 from .checker import NO_LOSS, RECOVERY, require
-from .machine import DATABASE
+from .machine import CONTROLS, DATABASE, DOWNLOADS, PUSHED, RELEASES
 from .script import action, skip_unless
 
 ANY_ERROR, NO_ERROR = "", "(?!)"
@@ -42,8 +43,8 @@ def fault(generator):
 
 
 class Faults:
-    def __init__(self, testbed, channel, administration):
-        self.testbed, self._channel, self._administration = testbed, channel, administration
+    def __init__(self, testbed, channel, administration, transfers):
+        self.testbed, self._channel, self._administration, self._transfers = testbed, channel, administration, transfers
         self.active = {}
 
     @action
@@ -82,7 +83,8 @@ class Faults:
     @contextlib.contextmanager
     def _without_power(self, machine):
         with self._unplugged(machine):
-            machine.responds, machine.lost_files, machine.rebooted = False, True, True
+            machine.responds, machine.rebooted = False, True
+            machine.lose_files()
             wait_until(lambda: machine.signal_all(signal.SIGKILL) or not machine.host.processes(), "the machine's programs have ended")
             machine.disk.stop_writing()
             machine.has_power = False
@@ -123,16 +125,61 @@ class Faults:
         prlimit(f"--nofile={before}:")
 
     @fault
-    def fill_disk(self, machine):
+    def fill_disk(self, machine, spare_copies="0"):
         filler = machine.path(DISK) / "filler"
         run([tool("fallocate"), "--length", "4G", filler])  # it takes what there is, and fails
+        if spare := int(float(spare_copies) * (self.testbed.configuration.kib << 10)):
+            with contextlib.suppress(FileNotFoundError):
+                os.truncate(filler, max(0, filler.stat().st_size - spare))
         yield "No space left|disk is full|cannot be written|free"
         filler.unlink(missing_ok=True)
 
     @fault
+    def mount_late(self, machine):
+        """The daemon starts before the disk with its releases and downloads is mounted."""
+        machine.stop_server()
+        for directory in (RELEASES, DOWNLOADS):
+            run([tool("mount"), "-n", "-t", "tmpfs", "-o", f"mode=755,size={self.testbed.configuration.disk_size // 2}", "none", directory],
+                machine.host, check=True)
+        machine.is_mounted = False
+        machine.lose_files()
+        machine.deleted_from |= {RELEASES, DOWNLOADS}
+        self._transfers.note_missing(machine)
+        machine.start_server()
+        yield ANY_ERROR
+        self._transfers.check_missing()
+        for directory in (RELEASES, DOWNLOADS):
+            run([tool("umount"), "-nl", directory], machine.host, check=True)
+            run([tool("nsenter"), "--mount", f"--target={machine.server_pid()}", tool("umount"), "-nlc", directory], check=True)
+        machine.is_mounted = True
+        machine.lose_files()
+        self._transfers.note_missing(machine)
+
+    @fault
+    def mount_data(self, machine, area):
+        """A user mounts a data set inside the current release, or inside the "pushed" directory."""
+        directory = f"{PUSHED}/model" if area == "pushed" else f"{RELEASES}/current"
+        skip_unless(not machine.suffered and not machine.has_transfers and machine.path(directory).exists())
+        data = machine.control("data-set")
+        data.mkdir(mode=0o777, exist_ok=True)
+        (data / "samples").write_text("samples")
+        os.chown(data, DYNAMIC_USER, -1)
+        machine.stop_server()  # its sandbox sees only earlier mounts
+        run([tool("mount"), "-n", "--bind", "--mkdir", f"{CONTROLS}/data-set", f"{directory}/data-set"], machine.host, check=True)
+        machine.start_server()
+        yield ANY_ERROR
+        require((data / "samples").exists(), NO_LOSS, f"{machine.name} has lost the data set that was mounted in {directory}")
+        machine.stop_server()
+        for point in run([tool("findmnt"), "--list", "--noheadings", "--output=TARGET"], machine.host, check=True).stdout.split():
+            if point.endswith("/data-set"):
+                run([tool("umount"), "-n", point], machine.host, check=True)
+        machine.start_server()
+
+    @fault
     def make_read_only(self, machine):
         """Only a reboot ends that."""
-        machine.lost_files = machine.rebooted = True
+        machine.lose_files()
+        machine.rebooted = True
         machine.disk.make_read_only()
         yield ANY_ERROR
         with self._without_power(machine):

@@ -11,7 +11,7 @@ from .script import Configuration, Script
 _AREAS = {"get": "got", "add": "downloads", "pull": "cache", "push": "pushed"}
 _SERVER_FAULTS = ("stop {} TERM", "stop {} KILL", "stop {} timeout", "freeze {}", "cut-power {}", "unplug {}", "slow-link {} 10", "slow-link {} 50",
                   "lose-packets {}", "shift-clock {} 86400", "shift-clock {} -86400", "limit-descriptors {}", "fail-disk {} read")
-_DISK_FAULTS = ("fill-disk {}", "fill-disk {}", "fail-disk {} write")
+_DISK_FAULTS = ("fill-disk {}", "fill-disk {} 0.5", "fill-disk {} 1.5", "fail-disk {} write")
 _FIRST_RELEASES = ("v0", "v1", "v2")  # as many as a channel keeps
 _PEERS = ("wrong", "lacks", "garbage", "takes", "stalls", "crowd", "guests")
 
@@ -32,7 +32,7 @@ class _Generator:
         self.configuration = Configuration(
             hosts=6, zones=pick(1, 2, 3), cards=pick(1, 1, 2), security=pick("open", "closed", "tls"), threads=threads, kib=mib << 10,
             mbit=6 * mib, limit_mbit=pick(0, 0, 4 * mib), small_disks=pick(0, 2), place=pick("link", "link", "exchange", "copy"),
-            runner_daemon=pick(0, 0, 0, 1))
+            runner_daemon=pick(0, 0, 0, 1), files=pick(0, 0, 10, 300), staging=pick(0, 3, 3), seed_limits=pick(0, 0, 2))
         self._hosts = self.configuration.host_names[:self.configuration.hosts]
         self._spare = self.configuration.host_names[self.configuration.hosts:]
         self._releases = list(_FIRST_RELEASES)
@@ -52,13 +52,16 @@ class _Generator:
     def round(self):
         steps = self._administration() if self._chance(0.3) else []
         works = [self._release() if self._chance(self._channel_share) else self._transfer() for _ in range(self._pick(1, 1, 1, 2))]
-        if self._chance(0.4):
-            steps += self._fault(*works[0])
+        kind, name, *_ = works[0][0].split()
+        if kind in ("publish", "canary") and "-" not in name and self.configuration.staging and self._chance(0.7):
+            steps += [f"publish-staging {name}", self._pick("pause 0", "settle")]
+        if self._chance(0.5):
+            steps += self._pick(self._fault, self._fault, self._wear)(*works[0])
         steps += [step for step, _ in works]
         for _ in range(self._random.randint(0, 3)):
             work = self._pick(*works)
             steps.append(f"pause {self._random.uniform(0.1, 1.5):.2f}" if self._chance(0.7) else "wait 8")
-            steps += self._pick(self._fault, self._fault, self._file_change, self._interference, self._outsider)(*work)
+            steps += self._pick(self._fault, self._fault, self._file_change, self._later_wear, self._interference, self._outsider)(*work)
             if self._chance(0.4):
                 steps += self._again(*work)
         steps.append(self._pick("pause 1", "wait 3", "wait 8", "wait 15"))
@@ -121,7 +124,7 @@ class _Generator:
         target = self._pick(host, host, host, host, "origin", "tracker")
         special = {"tracker": (*_DISK_FAULTS, "lock-database {}", "damage-database {} " + self._pick("delete", "truncate", "replace")),
                    "origin": ("damage-packets {}", "block {} " + host),
-                   host: (*_DISK_FAULTS, "make-read-only {}", "cut-power {}", "damage-packets {}", "block {} origin")}[target]
+                   host: (*_DISK_FAULTS, "make-read-only {}", "cut-power {}", "mount-late {}", "damage-packets {}", "block {} origin")}[target]
         return [self._pick(*self._pick(_SERVER_FAULTS, special)).format(target)]
 
     def _file_change(self, step, hosts):
@@ -133,6 +136,21 @@ class _Generator:
         if area == "pushed" and self._chance(0.5):
             return ["wait 8", "change-source bit " + ("pushed" if self.configuration.threads > 1 else "pushed-small")]
         return ["wait 8", f"change-bit {host} {area}"]
+
+    def _wear(self, step, hosts):
+        """What users do to content that is in use. They prefer the hosts with a second channel or a seed limit."""
+        host, area = self._pick(hosts[0], self._pick(*hosts)), _AREAS.get(step.split()[0], "releases")
+        edit, delete = f"edit {host} {area} {self._pick('write', 'keep-time', 'replace')}", f"delete {host} {area} "
+        additions = [[f"write-notes {host} {area}"], [f"mount-data {host} {area}"]]
+        restart = [f"stop {host} TERM", "heal", "pause 3"]
+        choices = {"releases": [*additions, [edit], [f"stop {host} TERM", edit, "heal"], [f"start-container {host}", self._pick(edit, delete + "large")],
+                                [delete + "large"]],
+                   "downloads": [[edit], [edit, *restart], [delete + "directories", *restart], [f"mount-late {host}", "pause 3"]],
+                   "pushed": additions}
+        return self._pick(*choices.get(area, []), [f"clean {self._pick(host, 'origin')}"])
+
+    def _later_wear(self, step, hosts):
+        return [self._pick("wait 8", "wait 8", "pause 0.5"), *self._wear(step, hosts)]
 
     def _outsider(self, _step, hosts):
         host = self._pick(*hosts)

@@ -17,7 +17,7 @@ from .disk import Disk, write_durably
 # The directories of the daemon's user, and of root, who runs the commands.
 SERVICE, USER = f"{DISK}/service", f"{DISK}/user"
 STATE, DOWNLOADS, RELEASES = f"{SERVICE}/state", f"{SERVICE}/downloads", f"{SERVICE}/releases"
-CACHE, DATABASE = f"{STATE}/mirror", f"{SERVICE}/tracker.db"
+CACHE, DATABASE, STAGING = f"{STATE}/mirror", f"{SERVICE}/tracker.db", f"{SERVICE}/staging"
 GOT, PUSHED, SOURCES = f"{USER}/got", f"{USER}/pushed", f"{USER}/sources"
 # Files through which the test and the machine's programs communicate. No fault affects them.
 CONTROLS = "/run/controls"
@@ -45,6 +45,9 @@ class Machine:
         self.delivered = set()  # the directories that a command has called verified, and that nobody has removed
         self.deleted_from = set()  # the areas in which its operator has deleted files, since the fleet last settled
         self.damaged = set()  # the bytes of the files in which the test has changed a bit
+        self.edited = set()  # the same for the files that a user has changed, which their times show
+        self.changes = 0  # counts the edits and the losses of files
+        self.is_mounted = True  # False while empty directories stand in for those of its daemon
         self.user_files = set()
         self.path(CONTROLS).mkdir()
         self.path(TMPDIR).chmod(0o1777)
@@ -68,6 +71,10 @@ class Machine:
         write_durably(self.path(directory) / name, name.encode())
         self.user_files.add(name)
 
+    def lose_files(self):
+        self.lost_files = True
+        self.changes += 1
+
     def environment(self):
         """The start of a command. See crash_point.cpp and shifted_clock.cpp for the libraries."""
         programs = self.testbed.programs
@@ -83,6 +90,7 @@ class Machine:
         sandbox = service_sandbox.prefix("unit", SERVICE, boot=f"{CONTROLS}/boot", host=self.host)
         self.server = Daemon(STATE, DOWNLOADS, *self.network_options(), "--no-dht", "--mirror-upstream", f"hub={self.testbed.hub.endpoint}",
                              *(["--mirror-tracker", self.testbed.announce_url] if self.testbed.fleet_file == "none" else []),
+                             *(["--seed-for", "2s"] if self in self.testbed.with_seed_limit else []),
                              prefix=[*sandbox, *self.environment()], wait=wait, **self._server_options())
 
     def _server_options(self):

@@ -6,8 +6,9 @@ import re
 from shoal_testing.processes import run
 
 from .channel import NAME
-from .checker import DEADLINE, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, require
+from .checker import DEADLINE, RECOVERY, STOPPED, TRUTH, USAGE, WITHDRAWN, difference, require
 from .content import rejects
+from .machine import RELEASES
 from .script import action, skip_unless
 
 _MODES = {"wait": ["--wait"], "nowait": [], "tolerant": ["--stop-at", "1"], "deadline": ["--deadline", "2s"], "retry": ["--retry", "--deadline", "1h"],
@@ -24,6 +25,7 @@ class Releases:
     def __init__(self, testbed, jobs, channel):
         self._testbed, self._jobs, self._channel, self._history = testbed, jobs, channel, channel.history
         self._staged = None  # a release number
+        self._undisturbed = {}  # by job: the hosts whose files must be right when it succeeds
         self._help = run([testbed.programs / "shoal", "publish", "--help-all"], check=True).stdout
 
     def _start(self, kind, work, *words):
@@ -41,9 +43,12 @@ class Releases:
     def _run(self, job, place, *words):
         """Returns, for each host that counts, the contents that it ran at some moment of the command."""
         ran = {host: {host.current()} for host in self._channel.counted}
-        first = len(self._channel.switches)
+        first, changes = len(self._channel.switches), {host: host.changes for host in ran}
         yield from job.run(place[0], *words, *self._channel.credentials(), cwd=place[1])
         self._channel.observe()
+        # A host needs some seconds to notice a change to the release that it runs, but it must check the one to which it switches.
+        switched = {host for host, _ in self._channel.switches[first:]}
+        self._undisturbed[job] = [host for host in ran if host.changes == changes[host] and (host in switched or not (host.lost_files or host.edited))]
         return {host: {*names, host.current(), *(name for one, name in self._channel.switches[first:] if one is host)}
                 for host, names in ran.items() if host in self._channel.counted}
 
@@ -170,8 +175,10 @@ class Releases:
                 history.expected = target
                 history.withdraw(name, target)
 
-    @staticmethod
-    def _check_success(job, name, mode, ran):
+    def _check_success(self, job, name, mode, ran):
+        for host in self._undisturbed[job]:
+            wrong = host.current() == name and difference(host.path(RELEASES) / "current", self._testbed.files(name), host.damaged)
+            require(not wrong or host.current() != name, TRUTH, f"{job} succeeded, but on {host.name}, {wrong}")
         skipped = " ".join(re.findall(r"skipped: (.*)", job.output))
         lacking = sorted(host.name for host, names in ran.items()
                          if host.name not in skipped and (rejects(host.name, name) or not (name in names or host.lost_files)))

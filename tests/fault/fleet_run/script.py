@@ -42,10 +42,13 @@ class Configuration:
     security: str = "tls"  # or "open", or "closed" for a fleet without TLS
     threads: int = 1  # of all machines but node1, so that stripes and ordinary connections transfer side by side
     kib: int = 256  # the size of each content
+    files: int = 0  # its further small files, in subdirectories
     mbit: int = 100  # the rate of each first card
     limit_mbit: int = 0  # --limit-up
     small_disks: int = 0  # the number of hosts that have space for only a few copies
     place: str = "link"
+    staging: int = 0  # the number of hosts that also follow a second channel
+    seed_limits: int = 0  # the number of hosts whose daemons have --seed-for
     runner_daemon: int = 0  # 1: the CI runner has a daemon without a fleet file, as the package starts one
 
     def __str__(self):
@@ -57,7 +60,7 @@ class Configuration:
 
     @property
     def disk_size(self):
-        return (32 << 20) + 24 * (self.kib << 10)
+        return (32 << 20) + 24 * ((self.kib + 8 * self.files) << 10)
 
 
 @dataclasses.dataclass(frozen=True)

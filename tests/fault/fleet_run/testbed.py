@@ -48,6 +48,7 @@ class Testbed(contextlib.ExitStack):
         for machine in (self.tracker, self.origin, self.runner):
             machine.add_disk(2 << 30)
         self.small = self.hosts[len(self.hosts) - self.configuration.small_disks:]
+        self.with_seed_limit = self.hosts[:self.configuration.seed_limits]
         for machine in self.hosts:
             machine.add_disk(self.configuration.disk_size // (2 if machine in self.small else 1))
         self.tracker.start_server()

@@ -25,6 +25,8 @@ class Transfers:
         self._piece_size = max(16, 1 << (testbed.configuration.kib // _MIN_PIECES).bit_length() - 1) << 10
         self._last_attempts = {}  # by target: what the operator runs once the faults have ended
         self._confirmed = set()  # the downloads that daemons have accepted, as pairs of machine and name
+        self._finished = set()  # those of them that are complete, and on which no job works
+        self._missing = set()  # those of these whose directory is gone
 
     def _start(self, kind, work, hosts, name, *words):
         works = []
@@ -40,6 +42,23 @@ class Transfers:
 
     def pushes_to(self, machine):
         return machine in self._pushed
+
+    def finished_downloads(self, machine):
+        return sorted(f"{DOWNLOADS}/{name}" for one, name in self._finished if one is machine)
+
+    def note_missing(self, machine):
+        self._missing = {(one, name) for one, name in self._finished if (
+            not machine.path(f"{DOWNLOADS}/{name}").exists() if one is machine else (one, name) in self._missing)}
+
+    def check_missing(self):
+        """A power cut may undo the deletion."""
+        for machine, name in self._missing & self._finished:
+            require(machine.rebooted or not machine.path(f"{DOWNLOADS}/{name}").exists(), RECOVERY,
+                    f"{machine.name} has downloaded the missing {name} again, although nobody resumed it")
+
+    def _begin_work(self, machine, name):
+        self._finished.discard((machine, name))
+        self._missing.discard((machine, name))
 
     @staticmethod
     def _confirm_copy(claim, machine, directory, files):
@@ -101,6 +120,7 @@ class Transfers:
         self._start("add", self._add, hosts, name, by)
 
     def _add(self, machine, name, by, job, repair=False):
+        self._begin_work(machine, name)
         yield from self._seed(name)
         info_hash = self.info_hashes[name]
         if repair and (machine, name) in self._confirmed:
@@ -114,6 +134,8 @@ class Transfers:
                     break
         if job.code == 0 and not any(other.kind == "remove" for other in job.concurrent):
             self._confirm_copy(f"{job} succeeded", machine, f"{DOWNLOADS}/{name}", self._testbed.files(name))
+            if not job.concurrent:
+                self._finished.add((machine, name))
         job.require_reason(machine)
 
     @action
@@ -121,6 +143,7 @@ class Transfers:
         self._start("remove", self._remove, hosts, name)
 
     def _remove(self, machine, name, job, repair=False):
+        self._begin_work(machine, name)
         yield from self._seed(name)
         self._confirmed.discard((machine, name))
         machine.delivered.discard(f"{DOWNLOADS}/{name}")
@@ -199,7 +222,7 @@ class Transfers:
         for kind, machine, name in self._last_attempts:
             if kind in ("get", "add"):
                 directory = machine.path(GOT if kind == "get" else DOWNLOADS) / name
-                wrong = checker.difference(directory, self._testbed.files(name), machine.damaged, may_lack=True)
+                wrong = checker.difference(directory, self._testbed.files(name), machine.damaged | machine.edited, may_lack=True)
                 require(not wrong, TRUTH, f"{kind} has delivered {name} to {machine.name}, but {wrong}")
 
     def repeat_all(self):
@@ -216,11 +239,18 @@ class Transfers:
             elif kind == "pull":
                 self._jobs.start("evict", (lambda job, machine=machine: job.run(machine, "mirror", "remove", "--all"), set()))
 
+    def remove_edits(self):
+        """The daemons leave those to the user."""
+        for machine in self._testbed.machines.values():
+            for path in machine.path(DOWNLOADS).glob("c*") if machine.edited else ():
+                machine.delivered.discard(f"{DOWNLOADS}/{path.name}")
+                shutil.rmtree(path)
+
     def sync_removals(self):
         """A power cut in the next round could bring back a staging directory, whose command nobody would repeat."""
         for machine in self._testbed.machines.values():
             if machine.has_transfers:
-                run([tool("sync"), machine.path(GOT), machine.path(PUSHED)], check=True)
+                run([tool("sync"), machine.path(GOT), machine.path(PUSHED), machine.path(DOWNLOADS)], check=True)
 
     def stop_seeds(self):
         for seed in self._seeds.values():
