@@ -124,6 +124,13 @@ std::string ContentWatch::changed(std::size_t most, bool with_empty) {
     return {};
 }
 
+bool ContentWatch::has_other_version() const {
+    return std::ranges::any_of(std::span(files_).first(marked_), [this](const File& file) {
+        const auto now = stamp(on_disk(file));
+        return now && !(file.stamp && file.stamp->is_same_version(*now));
+    });
+}
+
 std::int64_t ContentWatch::last_change_ns() const {
     std::int64_t last = 0;
     for (const File& file : std::span(files_).first(marked_))

@@ -54,6 +54,8 @@ class ContentWatch {
     /// @param most  files to look at
     /// @param with_empty  also report files that were empty, and so are in no piece
     std::string changed(std::size_t most, bool with_empty = true);
+    /// Returns whether a file was written to or replaced. Missing files, new links and modes do not count.
+    [[nodiscard]] bool has_other_version() const;
     /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
     /// @param file  counts the manifest's files without padding and symbolic links
     [[nodiscard]] bool is_unchanged(std::size_t file, const std::string& path) const;

@@ -7,6 +7,7 @@
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/letter_case.hpp"
 #include "client/receive/staging/link_check.hpp"
+#include "client/receive/update/directories.hpp"
 
 namespace shoal::client {
 
@@ -119,6 +120,8 @@ void Destination::prepare(const Manifest& manifest) {
 
 void Destination::stage_everything(const DeliveryMethod::Inspection& inspection) {
     method_.stage_everything(inspection);
+    stages_everything_ = true;
+    linked_.clear();
     stage();
 }
 
@@ -144,9 +147,16 @@ std::map<std::uint32_t, std::string> Destination::staged_paths(const Manifest& m
     return paths;
 }
 
+bool Destination::shares_files() const {
+    std::error_code missing;
+    return &method_ == &exact_ && record_.may_replace() && !record_.keep_old && !stages_everything_ &&
+           is_directory(symlink_status(path(), missing)) && may_keep_directory(path());
+}
+
 ReuseJob Destination::reuse_job(std::string manifest_bytes, const Manifest& manifest,
                                 OlderVersion older) const {
     older.path = record_.reuse;
+    if (!manifest.single_file && shares_files()) older.replaced = path();
     older.files = method_.reusable_files();
     if (older.files) older.pieces.resize(manifest.piece_count);
     older.pieces = either(std::move(older.pieces), method_.pieces_in_place());
@@ -163,9 +173,13 @@ std::vector<fs::path> Destination::replaced_files(const Manifest& manifest, std:
     return paths;
 }
 
-bool Destination::deliver(const Manifest& manifest, const DeliveryOptions& options) {
+bool Destination::deliver(const Manifest& manifest, DeliveryOptions options) {
     const bool whole = record_.is_staged() && record_.wants_all();
-    require_same_stamps(linked_);
+    if (shares_files() && !have_same_stamps(linked_)) return false;
+    options.before_rename = [this, next = std::move(options.before_rename)] {
+        require_same_stamps(linked_);
+        if (next) next();
+    };
     delivered_.clear();
     if (!method_.deliver(manifest, staging(), options)) return false;
     if (!whole) note_delivered(manifest, paths_of(incoming_files(manifest, record_)));
@@ -199,6 +213,7 @@ void Destination::commit() {
     record_.reuse.clear();
     set_placed(std::exchange(delivered_, {}));
     linked_ = std::vector<StampedFile>();
+    stages_everything_ = false;
 }
 
 void Destination::commit_recovered(const Manifest& manifest, const std::vector<std::string>& files) {

@@ -94,7 +94,7 @@ class Destination {
     }
     /// Opens the staging directory, and checks that its file system can hold this content.
     void prepare(const Manifest& manifest);
-    /// Stages all files again, after one that was left at the final path has changed.
+    /// Stages all files again, after one that was left at the final path or shared with it has changed.
     void stage_everything(const DeliveryMethod::Inspection& inspection);
     /// Deletes what the staged content has besides the wanted files.
     void prune(const Manifest& manifest) const { prune_staged(wanted(manifest), content_path()); }
@@ -105,6 +105,9 @@ class Destination {
 
     // Reuse.
 
+    /// Whether the staged tree gets hard links to the files at the final path that are right already, so that
+    /// only the others need space.
+    [[nodiscard]] bool shares_files() const;
     /// Returns a job for any thread that runs reuse_older_version() with the record's older version.
     [[nodiscard]] ReuseJob reuse_job(std::string manifest_bytes, const Manifest& manifest,
                                      OlderVersion older = {}) const;
@@ -120,7 +123,7 @@ class Destination {
                                                                     std::uint64_t min_bytes) const;
     /// Completes the staged tree and moves it, or its incoming files, to the final path.
     /// @return false if stage_everything() must come first
-    bool deliver(const Manifest& manifest, const DeliveryOptions& options);
+    bool deliver(const Manifest& manifest, DeliveryOptions options);
     /// Completes a deliver() that failed or was not committed. Returns false if there is none.
     bool resume_delivery(const Manifest& manifest);
     /// Records the delivery. The session reaches the files through the staging directory until that is
@@ -143,7 +146,8 @@ class Destination {
     DeliveryMethod& method_;
     std::unique_ptr<StagingFolder> staging_;
     std::vector<StampedFile> linked_;
-    std::vector<bool> delivered_;  ///< the placed files after commit(); empty: all
+    bool stages_everything_ = false;  ///< until the next delivery
+    std::vector<bool> delivered_;     ///< the placed files after commit(); empty: all
 };
 
 }  // namespace shoal::client

@@ -155,7 +155,7 @@ bool Transfer::deliver(const manifest::Manifest& manifest, DeliveryOptions optio
             throw changed_during_delivery(changed);
         if (next) next();
     };
-    if (!destination_.deliver(manifest, options)) return false;
+    if (!destination_.deliver(manifest, std::move(options))) return false;
     changes_ = 0;
     if (destination_.record().wants_all()) files_.reset();
     return true;

@@ -104,6 +104,7 @@ shoal_unit_test(follow_tests
     channels/tracker_api/host_reports_test.cpp
     channels/tracker_api/rollout_waves_test.cpp
     channels/tracker_api/root_feed_test.cpp
+    channels/follow/follow_plan_property_test.cpp
     channels/follow/follow_plan_test.cpp
     channels/follow/follow_store_test.cpp
     channels/follow/follower_health_test.cpp

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "channel/head.hpp"
 #include "channel/root.hpp"
@@ -11,15 +13,23 @@
 /// The decisions of a Follower. Nothing here reads a disk or a clock.
 namespace shoal::daemon {
 
+/// What a follower remembers between its decisions. A restart forgets it.
+struct PlanState {
+    /// Is used before the head's release: a superseded one whose download has begun, or a substitute.
+    std::optional<channel::ReleaseName> interim{};
+    std::optional<channel::ReleaseName> checked{};  ///< has passed --check, and is not current yet
+    bool previous_rejected = false;  ///< the release before a rejected one has failed its check too
+    bool unserved = false;  ///< nothing arrives of the due release, so a staged one is downloaded first
+    bool skipped = false;   ///< a long download was abandoned, and none has ended since
+};
+
 /// Which release a host is to have.
 struct Assignment {
     const FollowRecord& record;
     const channel::Root& root;
     const channel::Head* head = nullptr;  ///< the newest trusted one; null: none
     std::string_view host;
-    std::optional<channel::ReleaseName> begun{};  ///< superseded, but switched to before the head's release
-    bool previous_rejected = false;  ///< the release before a rejected one has failed its check too
-    bool unserved = false;  ///< nothing arrives of the due release, so a staged one is downloaded first
+    PlanState state{};
 
     /// The release that the head assigns to this host; none: the first one is for others.
     [[nodiscard]] std::optional<channel::ReleaseName> due() const;
@@ -41,16 +51,12 @@ struct Assignment {
     /// Whether it lacks both the due release and a staged one.
     [[nodiscard]] bool has_two_downloads() const;
     /// Whether it downloads another release first, and turns to the head's release if that fails.
-    [[nodiscard]] bool postpones_newest() const { return begun || (has_two_downloads() && !unserved); }
+    [[nodiscard]] bool postpones_newest() const {
+        return state.interim || (has_two_downloads() && !state.unserved);
+    }
     /// Whether the head's release is here completely.
     [[nodiscard]] bool has_newest() const { return head != nullptr && has(head->newest()); }
     [[nodiscard]] bool has(const channel::ReleaseName& release) const;
-};
-
-/// What was found in the channel's directory.
-struct DiskState {
-    const LocalRelease* current = nullptr;  ///< that `current` leads to
-    bool goal_needs_repair = false;
 };
 
 struct FollowAction {
@@ -67,8 +73,52 @@ struct FollowAction {
     bool operator==(const FollowAction&) const = default;
 };
 
-/// @param has_check  whether the host has a --check program
-FollowAction next_action(const Assignment& assignment, const DiskState& disk, bool has_check);
+/// The work that is under way.
+struct Activity {
+    FollowAction action{};  ///< a repair is a kDownload once it has begun
+    bool advances = true;   ///< it has neither failed nor been without data for some seconds
+    bool is_far_from_done = false;
+    bool is_stalled = false;  ///< it has had no data or no space for a while
+};
+
+/// What a follower has found on its host.
+struct Observed {
+    Activity activity{};
+    bool has_check = false;                       ///< there is a --check program
+    const LocalRelease* current = nullptr;        ///< that `current` leads to
+    std::vector<channel::ReleaseName> damaged{};  ///< complete releases whose files have changed
+    bool current_differs = false;                 ///< from its release, with Placement::kExchange
+    bool may_repair_current = true;               ///< see RepairLimit
+    bool obstructed = false;                      ///< `current` has files that belong to no release
+
+    [[nodiscard]] bool is_damaged(const LocalRelease& release) const;
+    /// Whether the current release stays wrong, because it was repaired too often.
+    [[nodiscard]] bool keeps_changing() const;
+};
+
+struct Plan {
+    FollowAction action;  ///< equals that of the Activity if that is to go on
+    PlanState state;
+    /// `current` is missing, and is to lead to this release until the next switch.
+    const LocalRelease* restore = nullptr;
+};
+
+Plan plan(Assignment assignment, const Observed& observed);
+
+/// Whether plan() would give up the download of the interim release.
+bool abandons_interim(const PlanState& state, const Activity& activity);
+
+// These record an event in `record`, which is that of the assignment, and return the next state.
+
+/// A newer head has replaced that of `before`.
+/// @param continues  it only adds releases
+PlanState after_head(const Assignment& before, const channel::Head& head, bool continues,
+                     const Activity& activity, FollowRecord& record);
+PlanState after_failed_check(Assignment assignment, const channel::ReleaseName& release,
+                             const std::string& why, FollowRecord& record);
+/// --on-switch or the first --health has failed.
+PlanState after_failed_switch(const Assignment& assignment, LocalRelease& release, const std::string& why,
+                              FollowRecord& record);
 
 /// The state of the head's release, apart from failures that the record does not hold.
 FollowState state_of(const Assignment& assignment, const LocalRelease* current);

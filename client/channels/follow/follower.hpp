@@ -26,21 +26,13 @@
 
 namespace shoal::daemon {
 
-/// One channel that this machine follows. next_action() derives its next step from the newest trusted head,
-/// the releases that are here, and the target of `current`. So it can be killed at any moment, and continues
-/// from what it finds.
+/// One channel that this machine follows. Each event only updates what it knows. It then observes the host,
+/// and performs what plan() decides. So it can be killed at any moment, and continues from what it finds.
 ///
-///     Idle        the current release is the one that this host is to have
-///     Obtaining   it is being downloaded: see ReleaseFetch
-///     Checking    --check runs, unless it was healthy here before
-///     Telling     `current` leads to it, --on-switch runs, and then --health until it passes
-///
-///     Idle -> Obtaining -> Checking -> Telling -> Idle
+///     download -> --check -> switch `current` -> --on-switch -> --health until it passes
 ///
 /// If a program fails, this host rejects the release, and uses the previous one for as long as
-/// Assignment::still_rejects(). A later failure of --health is only reported. A newer head may come in each
-/// state. If it only adds releases, the one under way is finished first, for as long as it receives data;
-/// otherwise a slow host would never switch. Any other head, and any new root, ends that work.
+/// Assignment::still_rejects(). A later failure of --health is only reported.
 class Follower {
   public:
     /// Throws Error (kRefused) for a record whose root or ratchet is damaged.
@@ -84,7 +76,7 @@ class Follower {
     void take_package(std::string_view bytes, std::string_view source, const std::string& content = {});
     /// Whether it wants that release's manifest, to compare it with the download that is under way.
     [[nodiscard]] bool compares_with(const channel::ReleaseName& name) const {
-        return begun_ && compared_ == name && !fetch_.asks();
+        return state_.interim && compared_ == name && !fetch_.asks();
     }
     /// Abandons the download if the package's release needs far less data than the rest of it.
     void compare_with(std::string_view package, std::string_view source);
@@ -114,43 +106,28 @@ class Follower {
     /// @param missing  see SpaceShortage::make_room()
     void make_room(const std::string& why, std::uint64_t missing, bool fails_host = true);
     void keep_reserve(std::int64_t now);
-    void tidy(std::size_t keep);
-    /// An older release that is on its way would cost the new one time. It stays until the new one is known:
-    /// without a tracker only its peers can tell of that.
-    void drop_overtaken();
-    /// Performs next_action() until an action has to be waited for.
-    void step();
-    /// @return whether the action has ended, or was abandoned
-    bool perform(const FollowAction& action);
-    /// @return whether the begun release should be abandoned for the head's
-    bool poll_download();
-    /// Ends the work on any other release, and starts on the one that the head assigns to this host.
-    void move_to_head();
-    /// Whether the work on `release` is under way and makes progress.
-    [[nodiscard]] bool is_advancing(const channel::ReleaseName& release) const;
-    /// Applies the RepairLimit if `release` is the current one.
-    bool may_repair(const LocalRelease& release);
-    /// Compares the channel's directory with what it should hold, every few seconds.
-    void inspect();
-    /// Whether `current` leads to another release than the due one, or to none, although that one is here.
-    [[nodiscard]] bool is_behind() const;
     [[nodiscard]] Assignment assignment() const;
+    [[nodiscard]] KeptReleases::Wanted wanted() const {
+        return std::bind_front(&Assignment::wants, assignment());
+    }
+    void tidy(std::size_t keep);
+    /// Deletes the downloads that would cost the next one time. A failure is only logged.
+    void drop_superseded();
 
-    /// The torrent of the begun or else the newest release, while that is incomplete.
-    [[nodiscard]] std::optional<TorrentNumber> download() const;
+    [[nodiscard]] Activity activity() const;
+    [[nodiscard]] Observed observe();
+    /// Performs the plan's actions until one has to be waited for.
+    void reconcile();
+    /// Returns false if the files of its release are being checked, so that it cannot begin yet.
+    bool begin(const FollowAction& action, const Observed& observed);
+    /// Ends the activity.
+    void stop();
+    void poll_download();
     /// Points `current` to it. After a crash in between too.
-    /// @return whether no program has to be waited for
-    bool switch_to(LocalRelease& release);
-    void switch_failed(LocalRelease& release, const std::string& why);
-    /// Ends the rejection of a release that had to stay, once its service has recovered.
-    void health_passed(LocalRelease& release);
-    void told(LocalRelease& release);
-    void give_up(const channel::ReleaseName& release, const std::string& why);
-    /// Somebody has changed its files, or nobody has verified them yet.
-    void reopen(const LocalRelease& release);
-    /// While the download gets no data or no space, repairs the current release, or turns to the stable or
-    /// the staged one.
-    void handle_stalled_download();
+    void switch_to(LocalRelease& release);
+    void mark_healthy(LocalRelease& release);
+    /// The torrent of the interim or else the newest release, while that is incomplete.
+    [[nodiscard]] std::optional<TorrentNumber> download() const;
 
     FollowRecord record_;
     std::string host_;
@@ -161,20 +138,15 @@ class Follower {
     RepairLimit repairs_;
     ReleaseHooks hooks_;
     SpaceShortage space_;
-    bool obtaining_ = false;
-    bool awaits_check_ = false;                  ///< of the files of the release that is to become current
-    std::optional<channel::ReleaseName> begun_;  ///< superseded, but switched to before the head's release
-    bool previous_rejected_ = false;             ///< see Assignment
-    bool unserved_ = false;                      ///< the same
-    int discarded_ = 0;                          ///< downloads that have filled the disk, since one has ended
-    std::string trouble_;                        ///< what holds it up, beside fetch_'s own
-    std::string last_trouble_;                   ///< of the attempt before
+    PlanState state_;
+    int discarded_ = 0;         ///< downloads that have filled the disk, since one has ended
+    std::string trouble_;       ///< what holds it up, beside fetch_'s own
+    std::string last_trouble_;  ///< of the attempt before
     bool trouble_lasts_ = false;
-    bool obstructed_ = false;  ///< `current` is not repaired, because that would delete somebody's data
-    bool skipped_ = false;     ///< a long download was abandoned, and none has ended since
+    bool obstructed_ = false;  ///< these two are as they were last observed
+    bool keeps_changing_ = false;
     std::optional<channel::ReleaseName> compared_;  ///< see compares_with()
     bool unsaved_ = false;
-    bool overtaken_ = false;  ///< a new head came, and drop_overtaken() is still to be done
     std::int64_t again_at_ = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <set>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -162,6 +163,7 @@ void KeptReleases::switch_to(const LocalRelease& release) {
                     "contains files that belong to no release", "move it away");
     const LocalRelease* const before = current();
     folders_.point_to(release.target());
+    current_differs_ = false;
     if (before != nullptr) replaced_at_[before->folder] = engine_.steady_now();
     drop_partial();
 }
@@ -197,10 +199,13 @@ std::string KeptReleases::damage() const {
 
 bool KeptReleases::current_was_changed(const LocalRelease& release) {
     constexpr std::int64_t kFilesPerSecond = 500;  // keeps the comparison near one percent of a core
-    if (record_.placement != Placement::kExchange || engine_.steady_now() < compare_at_) return false;
-    const auto torrent = engine_.find(release.hash);
-    compare_at_ = engine_.steady_now() + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
-    return !is_linked_tree(folders_.link(), folders_.path(release.target()));
+    constexpr std::int64_t kMinInterval = 9;
+    if (record_.placement != Placement::kExchange || !release.complete) return false;
+    if (engine_.steady_now() < compare_at_) return current_differs_;
+    const auto torrent = torrent_of(release);
+    compare_at_ =
+        engine_.steady_now() + kMinInterval + (torrent ? engine_.view(*torrent).files / kFilesPerSecond : 0);
+    return current_differs_ = !is_linked_tree(folders_.link(), folders_.path(release.target()));
 }
 
 LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
@@ -238,6 +243,7 @@ bool KeptReleases::may_be_needed(const LocalRelease& release) const {
 bool KeptReleases::is_in_use(const LocalRelease& release) {
     return release.complete &&
            (folders_.contains_mount(release.folder) ||
+            folders_.contains_mount(ReleaseFolders::tree_name(release.folder)) ||
             engine_.has_source_below(folders_.path(release.folder)) ||
             readers_.is_in_use(release.target(), engine_.steady_now()) ||
             readers_.is_in_use(ReleaseFolders::tree_name(release.folder), engine_.steady_now()));
@@ -292,9 +298,16 @@ bool KeptReleases::free_space(std::uint64_t bytes, bool with_previous, const Wan
 
 void KeptReleases::remove(const LocalRelease& release) {
     if (!record_.releases.shares_folder(release)) {
-        if (const auto torrent = torrent_of(release)) engine_.remove(*torrent, false);
+        ReleaseFolders::Lists lists;
+        if (const auto torrent = torrent_of(release)) {
+            std::set<std::string, std::less<>> paths;
+            for (FileView& file : engine_.files(*torrent)) paths.insert(std::move(file.path));
+            if (!paths.empty())
+                lists = [paths = std::move(paths)](std::string_view path) { return paths.contains(path); };
+            engine_.remove(*torrent, false);
+        }
         if (!release.complete) keep_partial(release);
-        if (const std::filesystem::path hidden = folders_.hide(release.folder); !hidden.empty())
+        if (const std::filesystem::path hidden = folders_.hide(release.folder, lists); !hidden.empty())
             calls_.delete_later(hidden);
         remove_marker(record_.folder, release.folder);
         replaced_at_.erase(release.folder);

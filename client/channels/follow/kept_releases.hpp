@@ -123,7 +123,8 @@ class KeptReleases {
     std::map<std::string, std::int64_t> replaced_at_;  ///< by directory: when it ceased to be current
     Identity opened_;                                  ///< of the channel's directory
     bool vanished_ = false;
-    std::int64_t compare_at_ = 0;  ///< the earliest time for the next current_was_changed()
+    std::int64_t compare_at_ = 0;   ///< the earliest time for the next comparison in current_was_changed()
+    bool current_differs_ = false;  ///< the result of the last
 };
 
 }  // namespace shoal::daemon

@@ -47,6 +47,7 @@ ReleaseFetch::ReleaseFetch(std::string channel, const Follower& follower, Follow
 
 void ReleaseFetch::begin(const channel::ReleaseName& name) {
     stop();
+    begun_at_ = calls_.engine().steady_now();
     if (const LocalRelease* const release = record_.releases.find(name)) {
         if (const auto torrent = kept_.torrent_of(*release)) {
             state_ = Fetching{name, *torrent};
@@ -64,6 +65,10 @@ void ReleaseFetch::begin(const channel::ReleaseName& name) {
 }
 
 void ReleaseFetch::reopen(const LocalRelease& release) {
+    if (!release.adopted)
+        log::warning("a release was modified: downloading it again",
+                     {{"channel", channel_}, {"release", std::to_string(release.name.number)}});
+    if (record_.told == release.name) record_.told_ended = false;  // who uses it has read the wrong one
     for_repair_ = kept_.own_package(release, channel::ChunkIndexIs::kOptional);
     kept_.reopen(release);
 }
@@ -73,27 +78,24 @@ void ReleaseFetch::stop() {
     trouble_.clear();
 }
 
-bool ReleaseFetch::is_advancing(const channel::ReleaseName& name) const {
+Activity ReleaseFetch::activity(bool lacks_space) const {
+    constexpr auto kDownload = FollowAction::Kind::kDownload;
+    const bool is_blocked = lacks_space && calls_.engine().steady_now() - begun_at_ >= kStallTime;
+    if (const auto* const asking = std::get_if<Asking>(&state_))
+        return {{kDownload, asking->name}, in_vain_ == 0, false, is_blocked};
     if (const auto* const fetching = std::get_if<Fetching>(&state_))
-        return fetching->name == name && !fetching->stalled;
-    if (const auto* const writing = std::get_if<WritingOut>(&state_)) return writing->name == name;
-    return asks_for(name) && in_vain_ == 0;
-}
-
-bool ReleaseFetch::is_far_from_done() const {
-    const auto* const fetching = std::get_if<Fetching>(&state_);
-    return fetching != nullptr && fetching->far_from_done;
+        return {{kDownload, fetching->name},
+                !fetching->stalled,
+                fetching->far_from_done,
+                is_blocked || fetching->unserved};
+    const auto* const writing = std::get_if<WritingOut>(&state_);
+    return writing == nullptr ? Activity{} : Activity{{kDownload, writing->name}};
 }
 
 std::uint64_t ReleaseFetch::lasting_bytes() const {
     const auto* const fetching = std::get_if<Fetching>(&state_);
     return fetching != nullptr && fetching->rate > 0 && fetching->left > 2 * fetching->rate ? fetching->left
                                                                                             : 0;
-}
-
-bool ReleaseFetch::is_unserved() const {
-    const auto* const fetching = std::get_if<Fetching>(&state_);
-    return fetching != nullptr && fetching->unserved;
 }
 
 bool ReleaseFetch::keeps_failing() const {
@@ -124,10 +126,10 @@ void ReleaseFetch::package_failed(const std::string& why) {
     log::warning("a channel cannot be updated", {{"channel", channel_}, {"why", trouble_}});
 }
 
-bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
+void ReleaseFetch::take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
                                 const std::string& content) {
     const auto* const asking = std::get_if<Asking>(&state_);
-    if (asking == nullptr) return false;
+    if (asking == nullptr) return;
     channel::Package package;
     try {
         package = channel::read_package(bytes, root, client::kMaxManifestOfRelease, source,
@@ -137,13 +139,12 @@ bool ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
             (asking->name.number != 0 && name.number != asking->name.number))
             throw Error(ExitCode::kRefused, source, "sent a different release than requested");
     } catch (const Error& failure) {
-        package_failed(failure.what());
-        return false;
+        return package_failed(failure.what());
     }
-    return fetch_package(std::move(package), content);
+    fetch_package(std::move(package), content);
 }
 
-bool ReleaseFetch::fetch_package(channel::Package package, const std::string& content) {
+void ReleaseFetch::fetch_package(channel::Package package, const std::string& content) {
     in_vain_ = 0;
     const manifest::Manifest facts = manifest::parse_manifest(package.manifest, "the release");
     released_ = package.release;
@@ -153,21 +154,20 @@ bool ReleaseFetch::fetch_package(channel::Package package, const std::string& co
     AddRequest request;
     request.manifest = std::move(package.manifest);
     request.reuse = content;
-    return fetch(release, std::move(request));
+    fetch(release, std::move(request));
 }
 
-bool ReleaseFetch::take_release(const channel::SignedRelease& release, const channel::Root& root,
+void ReleaseFetch::take_release(const channel::SignedRelease& release, const channel::Root& root,
                                 const std::vector<std::string>& peers) {
-    if (!asks_for(release.name())) return false;
     log::info("downloading a release without a tracker",
               {{"channel", channel_}, {"release", std::to_string(release.release.number)}});
     released_ = release;
-    return fetch(kept_.enter(release), magnet_request(release.release, root, peers));
+    fetch(kept_.enter(release), magnet_request(release.release, root, peers));
 }
 
-bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
+void ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
     save_();
-    if (release.complete) return true;
+    if (release.complete) return stop();
     const ReleaseFolders& folders = kept_.folders();
     folders.make(release.folder);
     folders.make_writable(release.folder);  // it may be on a disk that was mounted since
@@ -185,7 +185,6 @@ bool ReleaseFetch::fetch(const LocalRelease& release, AddRequest request) {
         fs::exists(folders.path(start->root), error))
         request.reuse = folders.path(start->root).string();
     state_ = Fetching{release.name, calls_.engine().add(request).number};
-    return false;
 }
 
 bool ReleaseFetch::look() {
@@ -311,7 +310,7 @@ bool ReleaseFetch::written_out(const std::exception_ptr& failure) {
     save_();
     log::info("release downloaded",
               {{"channel", channel_}, {"release", std::to_string(writing->name.number)}});
-    state_ = Idle{};
+    stop();
     return true;
 }
 

@@ -12,6 +12,7 @@
 #include "channel/publication.hpp"
 #include "channel/release.hpp"
 #include "channel/root.hpp"
+#include "client/channels/follow/follow_plan.hpp"
 #include "client/channels/follow/follower_calls.hpp"
 #include "client/channels/follow/kept_releases.hpp"
 
@@ -44,14 +45,11 @@ class ReleaseFetch {
     /// The release whose torrent was added last, since the daemon's start.
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return released_; }
 
-    /// Whether it works on this release, and that has neither failed nor been without data for some seconds.
-    [[nodiscard]] bool is_advancing(const channel::ReleaseName& name) const;
-    /// Whether its rate shows that the download needs more than half a minute yet.
-    [[nodiscard]] bool is_far_from_done() const;
+    /// @param lacks_space  the last attempt has found no way to make the release fit
+    [[nodiscard]] Activity activity(bool lacks_space) const;
+    [[nodiscard]] bool is_idle() const { return std::holds_alternative<Idle>(state_); }
     /// Returns the bytes that the download lacks, or 0 if it ends within two seconds or has no rate yet.
     [[nodiscard]] std::uint64_t lasting_bytes() const;
-    /// Whether nothing has arrived for a while.
-    [[nodiscard]] bool is_unserved() const;
     /// Whether its torrent has a local error, and had one in the attempt before too.
     [[nodiscard]] bool keeps_failing() const;
     /// Does it wait for a manifest?
@@ -61,13 +59,12 @@ class ReleaseFetch {
     /// Nobody had the manifest, and it is time to look again.
     [[nodiscard]] bool asks_again(std::int64_t now) const;
     void package_failed(const std::string& why);
-    // These two return true where the release is here already.
     /// @param content  what to start from in place of the current release; empty: that
-    bool take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
+    void take_package(std::string_view bytes, const channel::Root& root, std::string_view source,
                       const std::string& content);
     /// Without a manifest.
     /// @param peers  "HOST:PORT" of who may have it
-    bool take_release(const channel::SignedRelease& release, const channel::Root& root,
+    void take_release(const channel::SignedRelease& release, const channel::Root& root,
                       const std::vector<std::string>& peers);
 
     /// How far is its torrent? Cheap.
@@ -110,8 +107,8 @@ class ReleaseFetch {
         channel::ReleaseName name;
     };
 
-    bool fetch_package(channel::Package package, const std::string& content);
-    bool fetch(const LocalRelease& release, AddRequest request);
+    void fetch_package(channel::Package package, const std::string& content);
+    void fetch(const LocalRelease& release, AddRequest request);
     /// Puts into trouble() why nothing has arrived for a while.
     void watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now);
     void fetched(const channel::ReleaseName& name, TorrentNumber torrent);
@@ -123,6 +120,7 @@ class ReleaseFetch {
     KeptReleases& kept_;
     std::function<void()> save_;
     std::variant<Idle, Asking, Fetching, WritingOut> state_;
+    std::int64_t begun_at_ = 0;
     std::string trouble_;
     std::optional<channel::SignedRelease> released_;
     std::optional<channel::Package> for_repair_;  ///< from reopen() until the release has a torrent again

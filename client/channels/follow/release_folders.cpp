@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "client/channels/follow/linked_tree.hpp"
+#include "client/receive/reuse/reuse.hpp"
 #include "client/receive/update/repair.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -21,6 +22,7 @@
 #include "common/posix/list_directory.hpp"
 #include "common/posix/mount_table.hpp"
 #include "common/posix/rename.hpp"
+#include "manifest/path_rules.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -38,7 +40,10 @@ using EntryVisitor = std::function<void(const std::string&, const struct stat&)>
 /// A name relative to its open directory is found several times faster than a whole path.
 void visit_entry(int parent, const char* name, const std::string& path, const EntryVisitor& visit) {
     struct stat info {};
-    if (::fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW) != 0) throw file_error(path, errno);
+    if (::fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW) != 0) {
+        if (errno == ENOENT && parent != AT_FDCWD) return;  // it was deleted meanwhile
+        throw file_error(path, errno);
+    }
     if (S_ISLNK(info.st_mode)) return;
     if (S_ISDIR(info.st_mode)) {
         const FileDescriptor directory = open_directory(path);
@@ -52,6 +57,18 @@ void visit_entry(int parent, const char* name, const std::string& path, const En
 /// `visit` for what is below `root`, which comes last; links are neither visited nor followed.
 void for_all(const fs::path& root, const EntryVisitor& visit) {
     visit_entry(AT_FDCWD, root.c_str(), root.native(), visit);
+}
+
+/// Returns the paths of the `chosen` files, relative to `root`.
+std::vector<std::string> files_below(
+    const fs::path& root, const std::function<bool(std::string_view, const struct stat&)>& chosen) {
+    std::vector<std::string> files;
+    for_all(root, [&](std::string_view path, const struct stat& info) {
+        if (S_ISDIR(info.st_mode)) return;
+        path.remove_prefix(root.native().size() + 1);
+        if (chosen(path, info)) files.emplace_back(path);
+    });
+    return files;
 }
 
 void set_mode(const fs::path& path, mode_t mode) {
@@ -90,8 +107,8 @@ bool ReleaseFolders::is_current(std::string_view content) const {
     std::error_code error;
     const fs::path target = fs::read_symlink(link(), error);
     if (!error) return target == content;
-    const std::string marked = fs::read_symlink(tree_marker(link()), error).string();
-    return (error || marked == content.substr(0, content.find('/'))) &&
+    const std::string marked = marked_release(link());
+    return (marked.empty() || marked == content.substr(0, content.find('/'))) &&
            may_be_linked_tree(link(), folder_ / content);
 }
 
@@ -104,7 +121,7 @@ void ReleaseFolders::point_to(std::string_view content) const {
 void ReleaseFolders::point_link_to(std::string_view content) const {
     const fs::path next = folder_ / kNext;
     std::error_code error;
-    if (fs::exists(fs::symlink_status(next, error))) delete_all(next);
+    delete_tree(next);
     if (::symlink(std::string(content).c_str(), next.c_str()) != 0) {
         if (errno != ENOSYS && errno != EOPNOTSUPP) throw file_error(next.string(), errno);
         throw Error(ExitCode::kFileSystem, folder_.string(), "its file system has no symbolic links",
@@ -121,15 +138,16 @@ void ReleaseFolders::put_tree_of(std::string_view content) const {
     const fs::path files = folder_ / content;
     const std::string release(content.substr(0, content.find('/')));
     std::error_code error;
-    if (!fs::is_symlink(fs::symlink_status(link(), error)) && is_linked_tree(link(), files))
-        return mark_tree(link(), release);
-    const fs::path tree = folder_ / tree_name(release);
+    // A tree is repaired where it is, because a container may have it as its volume.
+    const bool is_shown = fs::is_directory(fs::symlink_status(link(), error)) &&
+                          (marked_release(link()) == release || is_linked_tree(link(), files));
+    const fs::path tree = is_shown ? link() : folder_ / tree_name(release);
     if (!is_linked_tree(tree, files)) {
-        if (fs::exists(fs::symlink_status(tree, error))) delete_all(tree);
-        make_linked_tree(files, tree);
+        move_aside(tree, foreign_entries(tree, files), release);
+        link_tree(files, tree);
     }
     mark_tree(tree, release);
-    if (exchange(tree)) put_away(tree);
+    if (!is_shown && exchange(tree)) put_away(tree);
 }
 
 bool ReleaseFolders::exchange(const fs::path& next) const {
@@ -144,22 +162,46 @@ bool ReleaseFolders::exchange(const fs::path& next) const {
 }
 
 void ReleaseFolders::put_away(const fs::path& old) const {
-    const std::string release = release_of(old);
-    const fs::path place = folder_ / tree_name(release);
     std::error_code error;
-    if (release.empty() || fs::is_symlink(fs::symlink_status(old, error))) return delete_all(old);
+    const std::string release = fs::is_symlink(old, error) ? "" : release_of(old);
+    const fs::path place = folder_ / tree_name(release);
+    if (release.empty()) return delete_tree(old);
     if (place == old) return;
-    if (fs::exists(fs::symlink_status(place, error))) delete_all(place);
+    delete_tree(place);
     if (::rename(old.c_str(), place.c_str()) != 0) throw file_error(place.string(), errno);
+}
+
+void ReleaseFolders::delete_tree(const fs::path& tree) const {
+    keep_single_files(tree, "current");
+    delete_all(tree);
+}
+
+void ReleaseFolders::keep_single_files(const fs::path& tree, std::string_view name) const {
+    if (std::error_code missing; fs::is_directory(fs::symlink_status(tree, missing)))
+        move_aside(tree, files_below(tree, [](const auto&, const auto& info) { return info.st_nlink == 1; }),
+                   name);
+}
+
+void ReleaseFolders::move_aside(const fs::path& root, const std::vector<std::string>& paths,
+                                std::string_view name) const {
+    client::RepairPlan plan;
+    plan.obstacles.insert(paths.begin(), paths.end());
+    client::begin_repair(plan, root, folder_ / name, folder_ / kNextExtra);
+}
+
+std::string ReleaseFolders::marked_release(const fs::path& tree) const {
+    std::error_code unmarked;
+    return fs::read_symlink(tree_marker(tree), unmarked).string();
 }
 
 std::string ReleaseFolders::release_of(const fs::path& tree) const {
     std::error_code error;
-    const std::string marked = fs::read_symlink(tree_marker(tree), error).string();
+    const std::string marked = marked_release(tree);
     std::string similar;
     for (fs::directory_iterator entry(folder_, error), end; !error && entry != end; entry.increment(error)) {
         std::string name = entry->path().filename().string();
         if (name.starts_with('.') || entry->path() == link() || !entry->is_directory(error)) continue;
+        if (!marked.empty() && name != marked && fs::exists(folder_ / marked, error)) continue;
         std::vector<fs::path> roots{entry->path()};
         for (fs::directory_iterator root(entry->path(), error); !error && root != end; root.increment(error))
             if (root->is_directory(error)) roots.push_back(root->path());
@@ -178,9 +220,8 @@ fs::path ReleaseFolders::tree_marker(const fs::path& tree) const {
 }
 
 void ReleaseFolders::mark_tree(const fs::path& tree, const std::string& release) const {
+    if (marked_release(tree) == release) return;
     const fs::path marker = tree_marker(tree);
-    std::error_code error;
-    if (fs::read_symlink(marker, error) == release) return;
     ::unlink(marker.c_str());
     if (::symlink(release.c_str(), marker.c_str()) != 0) throw file_error(marker.string(), errno);
 }
@@ -235,26 +276,29 @@ bool ReleaseFolders::contains_mount(std::string_view release) const {
     });
 }
 
-void ReleaseFolders::keep_later_files(std::string_view release, const struct stat& directory) const {
-    const fs::path root = folder_ / release;
+void ReleaseFolders::keep_foreign_files(std::string_view release, const struct stat& directory,
+                                        const Lists& lists) const {
     // make_read_only() has changed the directory last.
+    const bool is_complete = (directory.st_mode & S_IWUSR) == 0;
     const std::int64_t completed_ns = nanoseconds_of(directory.st_ctim);
-    client::RepairPlan plan;
-    for_all(root, [&](const std::string& path, const struct stat& info) {
+    const auto is_foreign = [&](std::string_view path, const struct stat& info) {
+        if (lists && !lists(path) && !manifest::is_working_directory(path.substr(0, path.find('/'))))
+            return true;
         const bool moved_here = (info.st_mode & S_IWUSR) != 0 && nanoseconds_of(info.st_ctim) > completed_ns;
-        if (!S_ISDIR(info.st_mode) && (moved_here || nanoseconds_of(info.st_mtim) > completed_ns))
-            plan.obstacles.insert(path.substr(root.native().size() + 1));
-    });
-    client::begin_repair(plan, root, root, folder_ / kNextExtra);
+        return is_complete && (moved_here || nanoseconds_of(info.st_mtim) > completed_ns);
+    };
+    keep_single_files(folder_ / tree_name(release), release);
+    move_aside(folder_ / release, files_below(folder_ / release, is_foreign), release);
 }
 
-fs::path ReleaseFolders::hide(std::string_view release) const {
+fs::path ReleaseFolders::hide(std::string_view release, const Lists& lists) const {
     const fs::path from = folder_ / release;
     fs::path to = folder_ / (kGone + std::string(release));
     struct stat info {};
     if (::lstat(from.c_str(), &info) != 0) return {};
     try {
-        if (S_ISDIR(info.st_mode) && (info.st_mode & S_IWUSR) == 0) keep_later_files(release, info);
+        if (S_ISDIR(info.st_mode) && release != client::kPartialRelease)
+            keep_foreign_files(release, info, lists);
     } catch (const Error& failure) {
         // Such as another user's directory, which could not be deleted either.
         log::warning("a whole release is moved aside",

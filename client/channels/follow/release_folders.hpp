@@ -59,15 +59,24 @@ class ReleaseFolders {
 
     /// Whether a file system is mounted inside it.
     [[nodiscard]] bool contains_mount(std::string_view release) const;
-    /// Out of sight at once; the caller deletes what it returns. Empty: it was not there. Files that were
-    /// written after it became read-only first move to "43.extra".
-    [[nodiscard]] std::filesystem::path hide(std::string_view release) const;
+    /// Whether the manifest has a file, by its path below the release's directory.
+    using Lists = std::function<bool(std::string_view)>;
+    /// Out of sight at once; the caller deletes what it returns. Empty: it was not there. Files that it does
+    /// not list, or that were written after it became read-only, first move to "43.extra".
+    /// @param lists  null if the manifest is not known
+    [[nodiscard]] std::filesystem::path hide(std::string_view release, const Lists& lists = nullptr) const;
+    /// Deletes a link or a tree of hard links. Files that have no other name move to "current.extra".
+    void delete_tree(const std::filesystem::path& tree) const;
     /// What a daemon that was killed has left hidden.
     [[nodiscard]] std::vector<std::filesystem::path> hidden() const;
     void remove_stale_markers() const;
 
   private:
-    void keep_later_files(std::string_view release, const struct stat& directory) const;
+    void keep_foreign_files(std::string_view release, const struct stat& directory, const Lists& lists) const;
+    /// Moves the files of a tree that have no other name to NAME.extra.
+    void keep_single_files(const std::filesystem::path& tree, std::string_view name) const;
+    void move_aside(const std::filesystem::path& root, const std::vector<std::string>& paths,
+                    std::string_view name) const;
     void point_link_to(std::string_view content) const;
     void put_tree_of(std::string_view content) const;
     /// `next` becomes `current`, and what that was is called `next` then. False: there was none.
@@ -78,6 +87,7 @@ class ReleaseFolders {
     [[nodiscard]] std::string release_of(const std::filesystem::path& tree) const;
     /// Where the name of a tree's release is recorded.
     [[nodiscard]] std::filesystem::path tree_marker(const std::filesystem::path& tree) const;
+    [[nodiscard]] std::string marked_release(const std::filesystem::path& tree) const;
     void mark_tree(const std::filesystem::path& tree, const std::string& release) const;
 
     std::filesystem::path folder_;

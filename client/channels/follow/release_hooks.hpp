@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "client/channels/follow/follow_hooks.hpp"
-#include "client/channels/follow/follow_record.hpp"
+#include "client/channels/follow/follow_plan.hpp"
 #include "client/channels/follow/follower_calls.hpp"
 #include "client/channels/follow/service_health.hpp"
 
@@ -32,6 +32,12 @@ class ReleaseHooks {
     [[nodiscard]] const ServiceHealth& health() const { return health_; }
     /// Whether a check or a switch is waiting for its result.
     [[nodiscard]] bool is_busy() const { return stage_ != Stage::kNone; }
+    /// That check or switch.
+    [[nodiscard]] FollowAction action() const {
+        using enum FollowAction::Kind;
+        return is_busy() ? FollowAction{stage_ == Stage::kCheck ? kCheck : kSwitch, release_}
+                         : FollowAction{};
+    }
 
     void begin_check(const LocalRelease& release);
     /// For a release that has become the current one. Returns false if there is no program to wait for.

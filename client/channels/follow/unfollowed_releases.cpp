@@ -15,7 +15,7 @@ namespace shoal::daemon {
 namespace {
 
 void delete_release(const ReleaseFolders& folders, const LocalRelease& release, bool is_current) {
-    if (is_current) delete_all(folders.link());
+    if (is_current) folders.delete_tree(folders.link());
     if (const std::filesystem::path hidden = folders.hide(release.folder); !hidden.empty())
         delete_all(hidden);
     remove_marker(folders.path(""), release.folder);
@@ -35,7 +35,8 @@ bool clean_directory(const FollowRecord& record, const channel::Root& root, Rele
         if (readers.is_in_use(release->target(), 0) ||
             readers.is_in_use(is_current ? "current" : ReleaseFolders::tree_name(folder), 0))
             one.kept = "a program uses it";
-        else if (folders.contains_mount(folder))
+        else if (folders.contains_mount(folder) ||
+                 folders.contains_mount(is_current ? "current" : ReleaseFolders::tree_name(folder)))
             one.kept = "a file system is mounted in it";
         else if (deletion != ReleaseDeletion::kAll && (is_current || ReleaseReaders::are_mounts_hidden()))
             one.kept = "it may be in use; 'shoal unfollow " + root.name + " --delete-content' deletes it";

@@ -130,8 +130,9 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
 
 bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts, Flushing flushing) {
     client::Destination& destination = torrent.destination;
-    client::DeliveryOptions options{.keep_old = parts_.settings.options().keep_old,
-                                    .durable = client::Durable::kLater};
+    client::DeliveryOptions options{
+        .keep_old = parts_.settings.options().keep_old && !destination.has_linked(),
+        .durable = client::Durable::kLater};
     if (!torrent.record.is_staged()) {
         // The swarm may not have received the choice yet; then the next check finds them.
         if (!destination.compare_awaited(facts).empty()) return false;
@@ -163,7 +164,10 @@ bool ContentDelivery::deliver(Torrent& torrent, const manifest::Manifest& facts,
     options.after_rename = [&](client::ContentWatch verified) {
         torrent.first_stamps = std::make_unique<client::ContentWatch>(std::move(verified));
     };
-    return torrent.transfer.deliver(facts, std::move(options));
+    if (torrent.transfer.deliver(facts, std::move(options))) return true;
+    destination.stage_everything({.manifest_bytes = {}});
+    starter_.restart(torrent);
+    return false;
 }
 
 void ContentDelivery::take_over_place(Torrent& torrent) {

@@ -19,6 +19,18 @@ namespace shoal::daemon {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+std::unique_ptr<client::ContentWatch> new_watch(const Torrent& torrent, const manifest::Manifest& facts) {
+    auto watch =
+        std::make_unique<client::ContentWatch>(torrent.destination.wanted(facts), torrent.destination.path(),
+                                               torrent.record.role == TorrentRole::kRelease);
+    if (torrent.first_stamps) watch->extend_back_to(*torrent.first_stamps);
+    return watch;
+}
+
+}  // namespace
+
 Error source_is_read_only(const Torrent& source) {
     return {
         ExitCode::kFailed, source.destination.path().string(),
@@ -202,20 +214,17 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     if (client::reconcile_pieces(destination, facts, torrent.match(), spec.have, record.done_at != 0,
                                  [&] { return other_owner(torrent) != nullptr; }) &&
         !torrent.watch) {
-        const std::uint64_t mark = record.content_mark;
-        const std::int64_t ctime = record.content_ctime;
-        const bool was_just_read = torrent.first_stamps != nullptr;
-        start_watch(torrent, facts);
-        torrent.trusted_by_mark = ctime == 0 && !was_just_read;
-        // These show writes while the daemon was not running, but not links and extra files.
-        if ((mark != 0 && mark != record.content_mark) ||
-            (ctime != 0 && torrent.watch->last_change_ns() > ctime) ||
+        auto watch = new_watch(torrent, facts);
+        // The record shows writes while the daemon was not running, but not links and extra files.
+        if ((record.content_mark != 0 && record.content_mark != watch->mark()) ||
+            (record.content_ctime != 0 && watch->last_change_ns() > record.content_ctime) ||
             (record.role == TorrentRole::kRelease &&
              !destination.compare_tree(facts, torrent.match()).empty())) {
             destination.distrust();
-            torrent.watch.reset();
-            record.content_mark = mark;
-            record.content_ctime = ctime;
+        } else {
+            const bool by_mark = record.content_ctime == 0 && !torrent.first_stamps;
+            start_watch(torrent, std::move(watch));
+            torrent.trusted_by_mark = by_mark;
         }
     }
     if (record.is_unverified() != was_unverified) saver_.touch(torrent);
@@ -228,7 +237,7 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     spec.check = spec.hold || (exists && !known);
     if (spec.check) {
         torrent.activity.state = Torrent::State::kCheckWaiting;
-        stamp_before_check(torrent);
+        stamp_before_check(torrent, &facts);
     }
     if (!client::all_set(spec.have) && !spec.hold) {
         if (const auto link = destination.find_link(facts)) throw client::link_error(*link);
@@ -236,11 +245,9 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     return exists;
 }
 
-void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& facts) {
-    torrent.watch =
-        std::make_unique<client::ContentWatch>(torrent.destination.wanted(facts), torrent.destination.path(),
-                                               torrent.record.role == TorrentRole::kRelease);
-    if (const auto first = std::move(torrent.first_stamps)) torrent.watch->extend_back_to(*first);
+void ContentPlaces::start_watch(Torrent& torrent, std::unique_ptr<client::ContentWatch> watch) {
+    torrent.watch = std::move(watch);
+    torrent.first_stamps.reset();
     torrent.last_watch.reset();
     torrent.damage.clear();
     torrent.trusted_by_mark = false;
@@ -252,11 +259,12 @@ void ContentPlaces::start_watch(Torrent& torrent, const manifest::Manifest& fact
         record.content_ctime = ctime;
 }
 
-void ContentPlaces::stamp_before_check(Torrent& torrent) const {
-    const auto facts = torrent.watch || torrent.record.is_staged() ? std::nullopt : facts_of(store_, torrent);
-    if (facts)
-        torrent.first_stamps = std::make_unique<client::ContentWatch>(torrent.destination.wanted(*facts),
-                                                                      torrent.destination.path());
+void ContentPlaces::stamp_before_check(Torrent& torrent, const manifest::Manifest* facts) const {
+    if (torrent.watch || torrent.record.is_staged()) return;
+    const auto stored = facts == nullptr ? facts_of(store_, torrent) : std::nullopt;
+    if (facts != nullptr || stored)
+        torrent.first_stamps = std::make_unique<client::ContentWatch>(
+            torrent.destination.wanted(stored ? *stored : *facts), torrent.destination.path());
 }
 
 bool ContentPlaces::has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts) {
@@ -285,11 +293,9 @@ void ContentPlaces::accept_own_links() {
 }
 
 void ContentPlaces::watch(Torrent& torrent, const manifest::Manifest* facts) {
-    const bool settled = torrent.complete() && torrent.owns_place() && torrent.record.done_at != 0 &&
-                         !torrent.record.awaits_files() && (torrent.is<Settled>() || torrent.is<Standby>());
-    if (!settled) return;
-    if (facts != nullptr) return start_watch(torrent, *facts);
-    if (const auto stored = facts_of(store_, torrent)) start_watch(torrent, *stored);
+    if (!torrent.is_delivered() || !(torrent.is<Settled>() || torrent.is<Standby>())) return;
+    const auto stored = facts == nullptr ? facts_of(store_, torrent) : std::nullopt;
+    if (facts != nullptr || stored) start_watch(torrent, new_watch(torrent, stored ? *stored : *facts));
 }
 
 }  // namespace shoal::daemon

@@ -53,7 +53,7 @@ class ContentPlaces {
     /// checks. Returns whether any content exists.
     bool inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
     /// Call it before the files at the final path are read, so that the watch notices a write during that.
-    void stamp_before_check(Torrent& torrent) const;
+    void stamp_before_check(Torrent& torrent, const manifest::Manifest* facts = nullptr) const;
     /// Whether the files at the final path have the stamps that they had when they were last verified.
     [[nodiscard]] static bool has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts);
     /// Whether the content of a source is in this directory, or below it.
@@ -65,7 +65,7 @@ class ContentPlaces {
     void watch(Torrent& torrent, const manifest::Manifest* facts = nullptr);
 
   private:
-    void start_watch(Torrent& torrent, const manifest::Manifest& facts);
+    void start_watch(Torrent& torrent, std::unique_ptr<client::ContentWatch> watch);
     [[nodiscard]] client::ContentPlace place_of(const Torrent& torrent) const;
 
     TorrentTable& torrents_;

@@ -41,13 +41,12 @@ void StartRequest::discard_stale_state(Torrent& torrent) {
         if (const Torrent* const owner = parts_.places.other_owner(torrent))
             throw ContentPlaces::not_its_own(torrent, *owner);
         // No other torrent owns the destination now. Its files are checked before anything is written.
-        torrent.record.have = {};
+        torrent.forget_pieces();
         torrent.destination.start_over(torrent.is_source());
     }
     if (is_out(torrent) && torrent.record.role == TorrentRole::kDownload && torrent.has_metadata &&
         !torrent.record.is_staged() && !client::is_there(torrent.destination.path())) {
-        torrent.record.have = {};
-        torrent.record.swarm_state = {};
+        torrent.forget_pieces();
         torrent.destination.stage();
     }
     // Starting a source never replaces it. One that has changed is verified again, in case it was restored.

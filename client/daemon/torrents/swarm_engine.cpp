@@ -396,9 +396,8 @@ void SwarmEngine::rename(TorrentNumber number, const std::string&, const std::st
 }
 
 std::optional<TorrentNumber> SwarmEngine::find_in(std::string_view hash, const std::string& folder) const {
-    for (const Torrent* const copy : parts_.torrents.copies_of(hash))
-        if (!copy->is_source() && copy->record.folder == folder) return copy->number();
-    return std::nullopt;
+    const Torrent* const copy = parts_.torrents.copy_in(hash, folder);
+    return copy == nullptr ? std::nullopt : std::optional(copy->number());
 }
 
 void SwarmEngine::change_session(const SessionChange& change) {

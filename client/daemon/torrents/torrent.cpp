@@ -12,6 +12,11 @@ void Torrent::clear_error() {
     trouble_text.clear();
 }
 
+void Torrent::forget_pieces() {
+    record.have = {};
+    record.swarm_state = {};
+}
+
 void Torrent::prepare(Work work) {
     work_ = std::move(work);
     activity.state = State::kCheckWaiting;

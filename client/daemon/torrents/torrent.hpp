@@ -129,6 +129,8 @@ class Torrent {
     [[nodiscard]] log::Field log_id() const { return {"id", std::to_string(record.number)}; }
     [[nodiscard]] log::Field log_name() const { return {"torrent", record.name}; }
     void clear_error();
+    /// The next join reads the files.
+    void forget_pieces();
     /// Shows it as stopped and without content, after it has left the swarm.
     void reset_activity();
     /// Shows it as complete and without peers, while the session does not have it.

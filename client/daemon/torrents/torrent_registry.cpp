@@ -43,13 +43,9 @@ bool already_serves(Torrent& torrent, const std::string& folder) {
 
 /// Returns the known copy that a request for this torrent refers to, or null if it asks for another one.
 Torrent* find_meant_copy(const TorrentTable& torrents, const std::string& hash, const TorrentRecord& asked) {
-    for (Torrent* const copy : torrents.copies_of(hash)) {
-        const bool is_meant =
-            asked.role == TorrentRole::kRelease
-                ? !copy->is_source() && copy->record.folder == asked.folder
-                : asked.role == TorrentRole::kDownload || copy->record.role != TorrentRole::kRelease;
-        if (is_meant) return copy;
-    }
+    if (asked.role == TorrentRole::kRelease) return torrents.copy_in(hash, asked.folder);
+    for (Torrent* const copy : torrents.copies_of(hash))
+        if (asked.role == TorrentRole::kDownload || copy->record.role != TorrentRole::kRelease) return copy;
     return nullptr;
 }
 
@@ -321,6 +317,7 @@ const char* TorrentRegistry::reason_to_keep(const Torrent& torrent) const {
     if (!record.is_staged() && parts_.places.source_at(torrent) != nullptr) return "it is a published source";
     if (record.is_displaced() || (!record.is_staged() && parts_.places.other_owner(torrent) != nullptr))
         return "another torrent uses it";
+    if (torrent.watch && torrent.watch->has_other_version()) return "it has changed since it was verified";
     return record.is_unverified() && !torrent.doubted_only_by_user()
                ? "it may differ from the torrent's content"
                : nullptr;

@@ -36,9 +36,9 @@ bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) 
     const TorrentRecord& record = torrent.record;
     if (!record.is_staged()) return false;
     if (!record.reuse.empty()) return true;
-    return record.role == TorrentRole::kRelease && !torrent.destination.has_linked() &&
-           (client::is_there(partial_release(record)) ||
-            client::has_hard_links(facts, torrent.destination.content_path()));
+    if (!record.may_replace() || torrent.destination.has_linked()) return false;
+    return (record.role == TorrentRole::kRelease && client::is_there(partial_release(record))) ||
+           client::has_hard_links(facts, torrent.destination.content_path());
 }
 
 }  // namespace
@@ -267,8 +267,7 @@ void TorrentStarter::begin_update(Torrent& torrent) {
     if (const auto link = parts_.places.find_link(torrent)) throw client::link_error(*link);
     parts_.places.require_replaceable(torrent);
     leave(torrent);
-    record.have = {};
-    record.swarm_state = {};
+    torrent.forget_pieces();
     torrent.permit_repair();
     torrent.destination.stage();
     // Before anything is made: a daemon that is killed now goes on with it, and writes nothing to its place.
@@ -280,8 +279,7 @@ void TorrentStarter::begin_update(Torrent& torrent) {
 void TorrentStarter::look_at_destination(Torrent& torrent) {
     leave(torrent);
     torrent.clear_error();
-    torrent.record.have = {};
-    torrent.record.swarm_state = {};
+    torrent.forget_pieces();
     torrent.destination.start_over(torrent.is_source());
     // At once, and without the bits: nobody knows yet what is there.
     parts_.saver.write_without_pieces(torrent);
@@ -335,8 +333,8 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
         // Only trusted files are linked.
         if (client::is_there(torrent.destination.path()) || !record.hard_links)
             older.release.verified.reset();
-        if (std::error_code missing; is_directory(symlink_status(torrent.destination.path(), missing)))
-            older.repaired = torrent.destination.path();
+    } else if (record.may_replace() && parts_.settings.options().keep_old) {
+        record.keep_old = true;  // the old version needs files of its own
     }
     prepare(torrent, torrent.destination.reuse_job(manifest, facts, std::move(older)));
 }
@@ -389,9 +387,12 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
 void TorrentStarter::drop_held_blocks(Torrent& torrent) {
     log::warning("a torrent's chunk index is wrong: whole pieces are fetched",
                  {torrent.log_id(), torrent.log_name()});
+    restart(torrent);
+}
+
+void TorrentStarter::restart(Torrent& torrent) {
     leave(torrent);
-    torrent.record.have = {};
-    torrent.record.swarm_state = {};
+    torrent.forget_pieces();
     join(torrent);
 }
 

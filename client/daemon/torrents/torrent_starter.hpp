@@ -41,6 +41,8 @@ class TorrentStarter {
     void begin_update(Torrent& torrent);
     /// Checks what a user has put at the final path of an unfinished download.
     void look_at_destination(Torrent& torrent);
+    /// Joins again, with what the files turn out to hold.
+    void restart(Torrent& torrent);
     /// Joins again with whole pieces only, because blocks of the older version were wrong.
     void drop_held_blocks(Torrent& torrent);
     /// Lets a torrent that was added by its magnet link go on to the content.

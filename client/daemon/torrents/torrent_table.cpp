@@ -94,6 +94,12 @@ std::optional<TorrentNumber> TorrentTable::find_hash(std::string_view hash) cons
     return copies.empty() ? std::nullopt : std::optional(copies.front()->number());
 }
 
+Torrent* TorrentTable::copy_in(std::string_view hash, const std::string& folder) const {
+    for (Torrent* const copy : copies_of(hash))
+        if (!copy->is_source() && copy->record.folder == folder) return copy;
+    return nullptr;
+}
+
 Torrent* TorrentTable::other_copy(const Torrent& torrent,
                                   const std::function<bool(const Torrent&)>& fits) const {
     for (const std::string& hash : torrent.hashes)

@@ -43,6 +43,8 @@ class TorrentTable {
     [[nodiscard]] std::vector<Torrent*> copies_of(std::string_view hash) const;
     /// Returns the first of them.
     [[nodiscard]] std::optional<TorrentNumber> find_hash(std::string_view hash) const;
+    /// Returns the one in this directory that is no source, or null.
+    [[nodiscard]] Torrent* copy_in(std::string_view hash, const std::string& folder) const;
     /// Returns another copy of the same torrent that `fits`, or null.
     [[nodiscard]] Torrent* other_copy(const Torrent& torrent,
                                       const std::function<bool(const Torrent&)>& fits) const;

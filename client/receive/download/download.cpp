@@ -142,7 +142,7 @@ void Download::use_staging(TimePoint now) {
     }
     destination_.staging().save_manifest(staged_as_draft_ ? manifest::draft_of(content_.source.manifest)
                                                           : content_.source.manifest);
-    require_space();
+    if (!destination_.shares_files()) require_space();
     begin_transfer(now);
 }
 
@@ -166,6 +166,7 @@ void Download::begin_transfer(TimePoint now) {
         phase_ = Phase::kClaiming;
         return;
     }
+    if (destination_.shares_files()) require_space();
     resumed_ = std::move(*found);
     claim_.forget_older_version();
     content_.wanted_pieces = count_pieces(content_.manifest, destination_.record().file_choices);

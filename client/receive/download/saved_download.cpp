@@ -76,7 +76,10 @@ void save_download(Destination& destination, const DownloadContent& content, con
 std::optional<SavedDownload> load_download(Destination& destination, const DownloadContent& content,
                                            Transfer& transfer) {
     const manifest::Manifest& manifest = content.manifest;
+    // Nothing is known about files that an earlier run has shared with the destination.
+    const bool had_links = has_hard_links(manifest, destination.content_path());
     destination.prune(manifest);
+    if (had_links) return std::nullopt;
     auto record = decode_resume_record(destination.staging().load_resume().value_or(""));
     if (!record) return std::nullopt;
     // The older version has more than a run that ended within its first piece, or that lost writes.

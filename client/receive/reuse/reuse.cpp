@@ -122,14 +122,17 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
         delete_unfinished_copies(wanted, older.path, to);
     drop_unconfirmed_cache(to);
     SharedFiles shared{.rest = wanted, .pieces = older.pieces};
-    if (!older.repaired.empty())
-        shared = share_intact_files(manifest_bytes, older.repaired, to, progress);
-    else if (older.release.verified)
+    if (!older.replaced.empty()) {
+        protect_copies(wanted, older.replaced, to.parent_path());
+        shared = share_intact_files(manifest_bytes, wanted, older.replaced, to, progress);
+        shared.pieces = either(std::move(shared.pieces), older.pieces);
+    } else if (older.release.verified) {
         shared = share_files(manifest_bytes, older.release, to, progress);
+    }
     const bool has_older = is_there(older.path) && (!older.files || !older.files->empty());
     const fs::path from = has_older ? older.path : older.release.root;
-    // Other downloads check the space before they come here. For a release, it depends on the hard links.
-    if (!older.partial.empty()) require_space_for_copy(shared.rest, to);
+    // Other downloads check the space before they come here. For these, it depends on the hard links.
+    if (!older.partial.empty() || !older.replaced.empty()) require_space_for_copy(shared.rest, to);
     if (is_there(from)) {
         protect_copies(shared.rest, from, to.parent_path());
         copy_content(worth_copying(manifest_bytes, shared, from, progress), from, to, progress);

@@ -22,14 +22,15 @@ struct OlderVersion {
     EarlierRelease release;                         ///< takes the place of a missing `path`
     std::filesystem::path partial;                  ///< an abandoned download, which is consumed
     std::filesystem::path
-        repaired{};  ///< the damaged directory that is to be replaced; its intact files are linked
+        replaced{};  ///< the directory that is to be replaced; files that are right are linked
     std::vector<bool>
         pieces{};  ///< that need no search: staged ones, and those that stay in the older content
 };
 
 struct ReusedContent {
     HeldContent held;
-    std::vector<StampedFile> linked;  ///< hard links to files of the earlier release
+    std::vector<StampedFile>
+        linked;  ///< hard links to files of the earlier release or the replaced directory
 };
 
 /// Leaves only directories of the manifest, and files of it that have no other name.

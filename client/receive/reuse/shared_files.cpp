@@ -13,6 +13,9 @@
 #include "client/content/file_copy.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/content/hard_links.hpp"
+#include "client/content/private_directory.hpp"
+#include "client/content/rewritten_files.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
 #include "manifest/private_paths.hpp"
@@ -102,13 +105,27 @@ class FilePairs {
 bool has_final_mode(const PlacedFile& older, const PlacedFile& file, bool may_be_writable) {
     struct stat info {};
     return older.readers == file.readers && ::lstat(older.on_disk.c_str(), &info) == 0 &&
+           (info.st_mode & manifest::denied_bits(file.readers)) == 0 &&
            (may_be_writable || (info.st_mode & (S_IWUSR | S_IWGRP | S_IWOTH)) == 0) &&
            ((info.st_mode & S_IXUSR) != 0) == file.entry.executable;
 }
 
+/// Leaves out the files behind a symbolic link, and those in a directory that another user has planted.
+manifest::PathSet files_in_own_directories(const manifest::Manifest& wanted, const fs::path& root) {
+    manifest::PathSet foreign = manifest::directories_of(wanted.files, {});
+    std::erase_if(foreign, [&](std::string_view directory) {
+        std::error_code missing;
+        return is_directory(symlink_status(root / directory, missing)) && !is_untrusted(root / directory);
+    });
+    manifest::PathSet files;
+    for (const manifest::FileEntry& file : wanted.files)
+        if (!is_at_or_below(file.path, foreign)) files.insert(file.path);
+    return files;
+}
+
 Error changed_while_shared(const fs::path& file) {
-    return {ExitCode::kMismatch, file.string(), "changed while the next release was prepared from it",
-            "stop the program that writes to the releases"};
+    return {ExitCode::kMismatch, file.string(), "changed while the next version was prepared from it",
+            "stop the program that writes to it"};
 }
 
 std::vector<StampedFile> link_files(const FilePairs& pairs, const std::vector<bool>& known,
@@ -167,20 +184,33 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
     return shared;
 }
 
-SharedFiles share_intact_files(const std::string& manifest_bytes, const fs::path& root, const fs::path& to,
+SharedFiles share_intact_files(const std::string& manifest_bytes, const manifest::Manifest& wanted,
+                               const fs::path& root, const fs::path& to,
                                const manifest::CreateProgressFunction& progress) {
     const manifest::Manifest manifest = manifest::parse_manifest(manifest_bytes, root.string());
+    if (manifest.info_hash_v1.empty()) return {wanted, std::vector<bool>(manifest.piece_count)};
     ContentWatch intact(manifest, root);
-    const std::vector<bool> whole =
-        whole_files(manifest, good_pieces(manifest_bytes, manifest, root, progress));
-    std::size_t watched = 0;
-    for_each_file(manifest, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (!file.symlink.empty()) return;
-        if (!whole.at(number)) intact.distrust(watched);
-        ++watched;
-    });
+    const manifest::PathSet usable = files_in_own_directories(wanted, root);
+    const std::vector<PlacedFile> files = place_files(manifest_bytes, manifest, root);
+    auto [rewritten, skipped] = find_rewritten_files(manifest_bytes, manifest, root, {}, progress);
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        const manifest::FileEntry& file = files[i].entry;
+        const std::optional<FileStamp>& stamp = intact.first_stamp(i);
+        if (stamp && stamp->size == file.size && usable.contains(file.path) && !rewritten.contains(file.path))
+            continue;
+        intact.distrust(i);
+        for (std::size_t piece = files[i].first_piece + 1; piece + 1 < files[i].end_piece; ++piece)
+            skipped[piece] = true;
+    }
+    const std::vector<bool> good = good_pieces(manifest_bytes, manifest, root, progress, skipped);
+    for (std::size_t i = 0; i < files.size(); ++i)
+        for (std::size_t piece = files[i].first_piece; piece < files[i].end_piece; ++piece)
+            if (!good[piece]) intact.distrust(i);
     SharedFiles shared =
         share_files(manifest_bytes, {manifest_bytes, root, std::move(intact), true}, to, progress);
+    manifest::PathSet paths;
+    for (const manifest::FileEntry& file : wanted.files) paths.insert(file.path);
+    std::erase_if(shared.rest.files, [&](const auto& file) { return !paths.contains(file.path); });
     shared.earlier_is_intact = false;
     return shared;
 }
@@ -204,6 +234,11 @@ bool has_hard_links(const manifest::Manifest& manifest, const fs::path& root) {
         return !file.pad && ::lstat(file_path(manifest, file, root).c_str(), &info) == 0 &&
                S_ISREG(info.st_mode) && info.st_nlink > 1;
     });
+}
+
+bool have_same_stamps(const std::vector<StampedFile>& files) {
+    return std::ranges::all_of(files,
+                               [](const auto& file) { return content_stamp(file.path) == file.stamp; });
 }
 
 void require_same_stamps(const std::vector<StampedFile>& files) {

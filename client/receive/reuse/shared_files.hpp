@@ -35,9 +35,9 @@ struct SharedFiles {
 SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease& earlier,
                         const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
 
-/// The same for a repair: hashes the damaged tree at `root`, and shares the files whose pieces are all right.
-SharedFiles share_intact_files(const std::string& manifest_bytes, const std::filesystem::path& root,
-                               const std::filesystem::path& to,
+/// The same for a directory that is to be replaced: hashes it, and shares the `wanted` files that are right.
+SharedFiles share_intact_files(const std::string& manifest_bytes, const manifest::Manifest& wanted,
+                               const std::filesystem::path& root, const std::filesystem::path& to,
                                const manifest::CreateProgressFunction& progress);
 
 /// Returns the size of the files that the earlier release lacks, according to the two manifests.
@@ -47,6 +47,7 @@ std::uint64_t bytes_of_new_files(const std::string& manifest_bytes,
 /// Checks whether any file of the content has a second name.
 bool has_hard_links(const manifest::Manifest& manifest, const std::filesystem::path& root);
 
+bool have_same_stamps(const std::vector<StampedFile>& files);
 /// Throws Error (kMismatch) if one of the files has changed.
 void require_same_stamps(const std::vector<StampedFile>& files);
 

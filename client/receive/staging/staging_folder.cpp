@@ -20,6 +20,7 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/hard_links.hpp"
 #include "client/content/private_directory.hpp"
 #include "client/receive/staging/flush_watch.hpp"
 #include "client/receive/update/access.hpp"
@@ -219,6 +220,8 @@ void StagingFolder::update(const std::string& name, const UpdatePlan& plan) {
     for (const std::string& path : plan.merged) require_stored_renames(path_below(paths.live, path));
     require_stored_renames(target_);
     finish_update(name, old);
+    // Deleting a link to a delivered file sets its ctime, which must happen before that is recorded.
+    unlink_files(content(name));
 }
 
 void StagingFolder::keep_stray_files(const std::string& name) const {
@@ -263,7 +266,7 @@ void StagingFolder::deliver_files(const std::string& name, const std::vector<std
         rename_into_place(from, to, old);
     }
     // What is left is empty folders, or what was replaced.
-    delete_recursively(from);
+    delete_all(from);
     if (const int reason = serve_from(name, name)) throw file_error(from.string(), reason);
     std::set<fs::path> directories{target_};
     for (const std::string& file : files)

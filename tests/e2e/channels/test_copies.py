@@ -94,6 +94,35 @@ class Copies(ClipCase):
         items = json.loads(self.shoal("disk", "--json", "--rpc", self.host.rpc))
         self.assertIn(str(self.host.to / "1.extra"), [item["path"] for item in items if item["kind"] == "extra"])
 
+    def test_a_file_that_is_moved_into_an_older_release_outlives_it(self):
+        """Its mode and its time are those of a file of the release."""
+        adapter = self.folder / "adapter"
+        adapter.write_text("mine")
+        os.utime(adapter, (0, 0))
+        adapter.chmod(0o444)
+        for number in range(2, 6):
+            self.record(f"clip{number}")
+            self.publish_tree(self.clips)
+            self.arrived(self.host, number)
+            if number == 2:
+                adapter.rename(self.host.to / "1" / "clips" / "adapter")
+        wait_until(lambda: not (self.host.to / "1").exists(), "the first release is deleted")
+        self.assertEqual((self.host.to / "1.extra" / "clips" / "adapter").read_text(), "mine")
+
+    def test_a_current_directory_is_repaired_in_place_and_loses_no_file(self):
+        host = self.follower("exchange", "--place", "exchange")
+        current = host.to / "current"
+        self.wait_for_tree(current, describe(self.clips))
+        inode = current.stat().st_ino
+        (current / "adapter").write_text("mine")
+        (current / "b").unlink()
+        self.wait_for_tree(current, describe(self.clips))
+        self.assertEqual((current.stat().st_ino, (host.to / "1.extra" / "adapter").read_text()), (inode, "mine"))
+        self.shoal("unfollow", "camera/latest", "--rpc", host.rpc)
+        (current / "notes").write_text("mine too")
+        self.shoal("unfollow", "camera/latest", "--delete-content", "--rpc", host.rpc)
+        self.assertEqual((host.to / "current.extra" / "notes").read_text(), "mine too")
+
     def test_deleting_a_release_spares_a_mounted_data_set_and_a_users_file(self):
         self.shoal("unfollow", "camera/latest", "--rpc", self.host.rpc)
         release = self.host.to / "1" / "clips"

@@ -132,7 +132,7 @@ class SharedFiles(ClipCase):
         self.shoal("pause", "1", "--rpc", self.host.rpc)  # so that the repair of release 1 does not come first
         overwrite_unnoticed(self.host.to / "1" / "clips" / "c")
         self.shoal("limit", "--up", "unlimited")
-        self.wait_for_error("changed while the next release was prepared", self.host)
+        self.wait_for_error("changed while the next version was prepared", self.host)
         self.shoal("resume", "2", "--rpc", self.host.rpc)
         self.arrived(self.host, 2)
 

@@ -27,7 +27,9 @@ class FollowPlanTest : public testing::Test {
         return record_.told ? record_.releases.find(*record_.told) : nullptr;
     }
     [[nodiscard]] FollowAction action(bool damaged = false) const {
-        return next_action(assignment_, {used(), damaged}, true);
+        Observed observed{.has_check = true, .current = used()};
+        if (damaged) observed.damaged = {used()->name};
+        return plan(assignment_, observed).action;
     }
 
     FollowRecord record_;
@@ -55,7 +57,7 @@ TEST_F(FollowPlanTest, ANewHostThatRejectsTheHeadTakesTheSignedPreviousRelease) 
     EXPECT_EQ(action(), (FollowAction{Kind::kCheck, named(1)}));
     EXPECT_TRUE(assignment_.wants(named(1)));
     EXPECT_EQ(state_of(assignment_, used()), FollowState::kFailed);
-    assignment_.previous_rejected = true;
+    assignment_.state.previous_rejected = true;
     EXPECT_EQ(action(), FollowAction{});
 }
 
