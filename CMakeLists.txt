@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # As Debian builds its packages. cmake/Optimisation.cmake changes the level for some targets.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Flags of a release build")
@@ -14,7 +14,8 @@ option(SHOAL_WERROR "Treat compiler warnings as errors (CI does; a user's build 
 option(SHOAL_BUILD_TESTS "Build the tests and what the benchmarks need" ON)
 set(SHOAL_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined or thread")
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and a scan would preprocess each source again.
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -28,6 +29,7 @@ endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 include(GNUInstallDirs)
+include(Compiler)
 include(CompilerCache)
 include(Warnings)
 include(Sanitizers)

@@ -1,6 +1,6 @@
 # Writes the source file OUTPUT, which defines source_commit(). Every build runs this script, which changes the file only if the
 # commit has changed. A tree without .git has its commit in commit.txt, which `git archive` and copy_tree fill in.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH tree)
 file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/commit.txt" commit)
 if(EXISTS "${tree}/.git")

@@ -2,11 +2,8 @@
 set(SHOAL_MISSING_PACKAGES "")
 set(SHOAL_UNSUITABLE "")
 
-# CMake 3.30 and later use Boost's own package files. The variable covers libtorrent's search for Boost.
-if(POLICY CMP0167)
-  cmake_policy(SET CMP0167 NEW)
-  set(CMAKE_POLICY_DEFAULT_CMP0167 NEW)
-endif()
+# libtorrent's package file sets old policies, and must find Boost by Boost's own package files too.
+set(CMAKE_POLICY_DEFAULT_CMP0167 NEW)
 
 # shoal_require(NAME DEBIAN_PACKAGES [MIN version] [BELOW version] [VERSION variable]) finds a CMake package. It compares the version
 # itself, because find_package() reports an unsuitable version as a missing package. VERSION defaults to NAME_VERSION.
@@ -61,6 +58,8 @@ shoal_require(tomlplusplus libtomlplusplus-dev MIN 3.3)
 
 shoal_require(SQLite3 libsqlite3-dev)
 if(SQLite3_FOUND)
+  # SQLiteCpp's package file links to SQLite by this deprecated name.
+  set_property(TARGET SQLite::SQLite3 PROPERTY DEPRECATION)
   shoal_require(SQLiteCpp libsqlitecpp-dev)
 else()
   list(APPEND SHOAL_MISSING_PACKAGES libsqlitecpp-dev)

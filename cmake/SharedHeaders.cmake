@@ -25,7 +25,7 @@ function(shoal_share_headers name)
       continue()
     endif()
 
-    # g++ 14 rejects a precompiled header from another optimisation level, so each level has its own.
+    # g++ rejects a precompiled header from another optimisation level, so each level has its own.
     set(optimisation ${options})
     list(FILTER optimisation INCLUDE REGEX "-O[0-3g]")
     if(CMAKE_BUILD_TYPE STREQUAL "Debug")

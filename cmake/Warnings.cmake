@@ -6,16 +6,11 @@ target_compile_options(shoal_warnings INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wduplicated-cond -Wlogical-op>
   # What a mutex guards is touched only under it, see lib/common/base/mutex.hpp.
   $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>)
-# g++ 12 with -O3 takes `"literal" + std::string` for an overlapping copy and `std::string = "literal"` for an
-# endless one (GCC bug 105651).
-target_compile_options(shoal_warnings INTERFACE
-  $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>
-  $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-stringop-overflow>)
 # Sources that are compiled together see each other's names.
 if(CMAKE_UNITY_BUILD)
   target_compile_options(shoal_warnings INTERFACE -Wno-shadow $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endif()
-# Sanitizer instrumentation hides from g++ 12 what its own <regex> initialises.
+# Sanitizer instrumentation hides from g++ what its own <regex> initialises.
 if(SHOAL_SANITIZE)
   target_compile_options(shoal_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endif()

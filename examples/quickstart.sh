@@ -32,12 +32,13 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# too_old PACKAGE VERSION: whether apt offers the package only in an earlier version.
-too_old() {
-    local offered
-    offered=$(LC_ALL=C apt-cache policy "$1" 2>/dev/null | sed -n 's/^ *Candidate: \([0-9]\)/\1/p')
-    [ -n "$offered" ] && dpkg --compare-versions "$offered" lt "$2"
-}
+# older VERSION NEEDED: whether a version is known, and earlier than the needed one.
+older() { [ -n "$1" ] && dpkg --compare-versions "$1" lt "$2"; }
+
+system_is_too_old() {
+    older "$(LC_ALL=C apt-cache policy libtorrent-rasterbar-dev | sed -n 's/^ *Candidate: \([0-9]\)/\1/p')" 2.0.8 ||
+        older "$(cmake --version | sed -n 's/^cmake version //p')" 4.4 || older "$(g++ -dumpfullversion)" 16
+} 2>/dev/null
 
 step "Installing missing dependencies"
 if "$repo/packaging/install-deps.sh" --quickstart && "$repo/packaging/configure.sh" -DSHOAL_BUILD_TESTS=OFF >/dev/null; then
@@ -46,8 +47,8 @@ if "$repo/packaging/install-deps.sh" --quickstart && "$repo/packaging/configure.
     cmake --build "$build"
 else
     [ "$(uname -m)" = x86_64 ] || exit 1
-    too_old libtorrent-rasterbar-dev 2.0.8 || too_old cmake 3.25 || exit 1
-    step "Building in a Debian system below build/ instead, because this system lacks suitable libraries"
+    system_is_too_old || exit 1
+    step "Building in a Debian system below build/ instead, because this system lacks GCC 16, CMake 4.4 or suitable libraries"
     "$repo/packaging/install-deps.sh" --bootstrap aria2 ca-certificates
     build=$repo/build/portable
     rm -rf "$build"

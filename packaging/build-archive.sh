@@ -38,16 +38,14 @@ root=$repo/build/debian-$archive_suite
 options=(-DSHOAL_BUILD_TESTS=OFF -DSHOAL_WERROR=OFF)
 if [ "$1" = x86_64 ]; then
     # test-on-debian.sh uses the same system and build.
-    make_root "$root" "$archive_suite" --variant=apt --include=mount
-    copy_tree "$root/root/shoal"
+    make_build_root "$root" --include=mount
     in_root "$root" packaging/install-deps.sh --archive
 else
     root+=-arm64
     # Two packages have only headers, and so no architecture.
     libraries=$(grep -oE '[a-z0-9-]+-dev\b' "$repo/packaging/debian/control" | sed '/cli11\|json/!s/$/:arm64/')
-    make_root "$root" "$archive_suite" --variant=apt --architectures=amd64,arm64 \
-        "--include=mount g++-aarch64-linux-gnu cmake ninja-build ccache python3 curl:arm64 libgmock-dev:arm64 ${libraries//$'\n'/ }"
-    copy_tree "$root/root/shoal"
+    make_build_root "$root" --architectures=amd64,arm64 \
+        "--include=mount g++-aarch64-linux-gnu ninja-build ccache python3 curl:arm64 libgmock-dev:arm64 ${libraries//$'\n'/ }"
     emulate_arm64  # The programs write their own manual pages and archive.
     options+=(-DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++)
 fi
@@ -55,7 +53,7 @@ fi
 # shellcheck disable=SC2016 # dpkg-query expands this
 libtorrent=$(in_root "$root" dpkg-query --show --showformat='${source:Upstream-Version}' libtorrent-rasterbar-dev)
 dpkg --compare-versions "$libtorrent" ge 2.0.14 || die "Debian $archive_suite has libtorrent $libtorrent, but a release needs 2.0.14 or later"
-in_root "$root" "${hardening[@]}" cmake --preset release -Wno-dev "${options[@]}" "${@:3}" >/dev/null
+in_root "$root" "${hardening[@]}" cmake --preset release -Wno-author "${options[@]}" "${@:3}" >/dev/null
 in_root "$root" cmake --build --preset release
 in_root "$root" bash -euo pipefail -c "$(declare -f pack); pack"
 cp "$root/root/shoal/build/archive/shoal.tar.gz" "$2"

@@ -39,7 +39,8 @@ if command -v ccache >/dev/null; then
     export CCACHE_DIR
 fi
 find "$out" -maxdepth 1 -type f -delete
-(cd "$source" && dpkg-buildpackage --build=full --no-sign)
+# GCC and CMake need not come from Debian's packages, and CMake checks all versions itself.
+(cd "$source" && dpkg-buildpackage --build=full --no-sign --no-check-builddeps)
 rm -rf "$source"
 
 if [ -z "$key" ]; then

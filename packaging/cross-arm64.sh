@@ -29,7 +29,7 @@ root=$repo/build/debian-$archive_suite-arm64
 emulate_arm64
 in_root "$root" apt-get -qq update
 in_root "$root" DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends redis-server >/dev/null
-in_root "$root" cmake build/release -Wno-dev -DSHOAL_BUILD_TESTS=ON >/dev/null
+in_root "$root" cmake build/release -Wno-author -DSHOAL_BUILD_TESTS=ON >/dev/null
 in_root "$root" cmake --build build/release --target unit_tests
 # ctest would start a process for each test, and qemu would translate the libraries again each time.
 failed=()

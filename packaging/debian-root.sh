@@ -35,6 +35,19 @@ make_root() {
     touch "$root/.created"
 }
 
+# make_build_root DIRECTORY MMDEBSTRAP_OPTION...: creates a system that builds archives. Its CMake is the newest that Debian has.
+make_build_root() {
+    local suite
+    make_root "$1" "$archive_suite" --variant=apt "${@:2}"
+    for suite in sid experimental; do
+        sed -n "1s/ $archive_suite / $suite /p" "$1/etc/apt/sources.list" >"$1/etc/apt/sources.list.d/$suite.list"
+    done
+    printf 'Package: %s\nPin: release %s\nPin-Priority: %s\n\n' "cmake cmake-data" o=Debian 500 '*' n=sid 1 >"$1/etc/apt/preferences.d/cmake"
+    copy_tree "$1/root/shoal"
+    in_root "$1" apt-get -qq update
+    in_root "$1" DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends cmake >/dev/null
+}
+
 # copy_tree DIRECTORY: replaces everything there but build/ with this tree, including uncommitted changes. File times are kept, so an
 # earlier build stays valid. The copy has no .git, so its commit is recorded as `git archive` would record it.
 copy_tree() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what shoal needs on Debian 12 or later, and only what is missing.
+# Installs what shoal needs on Debian 12 or later, and only what is missing. For GCC 16 and CMake 4.4, see docs/install.md.
 #   packaging/install-deps.sh           what the build needs
 #   packaging/install-deps.sh --archive also curl, which packaging/build-archive.sh packs
 #   packaging/install-deps.sh --quickstart also aria2, which examples/quickstart.sh runs
@@ -39,7 +39,7 @@ packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap 
 images=(ca-certificates tzdata skopeo umoci runc)
 roles=(ansible yamllint)
 release=(git minisign ca-certificates tzdata nginx-light openssl)
-ci=(git clang lld clang-format clang-tidy libclang-dev llvm llvm-dev libclang-rt-14-dev xz-utils)
+ci=(git clang-22 lld-22 clang-format-14 clang-tidy-22 llvm-22 libclang-rt-22-dev xz-utils)
 
 wanted=("${build[@]}")
 case "${1:-}" in

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Runs the README's two commands, examples/quickstart.sh and tests/run.sh, in a newly bootstrapped Debian system. Needs root.
+# Runs the README's two commands, examples/quickstart.sh and tests/run.sh, in a newly bootstrapped Debian system. Needs root and micromamba.
 #   packaging/test-on-debian.sh [--release NAME] [--reuse] [--install | -- COMMAND...]
 # NAME is trixie (Debian 13, the default), bookworm (Debian 12), forky (Debian testing) or experimental (Debian 13 with libtorrent 2.1). The system is kept in build/debian-NAME.
-# On forky, whose compiler has new warnings, only the unit tests follow the quickstart, and the flags are those of a release archive.
+# On forky, only the unit tests follow the quickstart, and the flags are those of a release archive.
 # --reuse keeps the system and the build of the previous run. COMMAND runs in the copy of this tree instead of the two commands.
 # --install runs the commands of the README's section "Install" and of "Building from source" in docs/install.md instead, in a clone of HEAD.
 set -euo pipefail
@@ -51,7 +51,13 @@ add_libtorrent_2_1() {
 }
 
 [ -n "$reuse" ] || rm -rf --one-file-system "$root"
-make_root "$root" "${release/experimental/trixie}" --variant=apt --include=mount
+if [ "$release" = "$archive_suite" ]; then
+    make_build_root "$root" --include=mount
+else
+    make_root "$root" "${release/experimental/trixie}" --variant=apt --include=mount
+    # Debian 11 stands for a system on which the quickstart must do without them.
+    [[ $release = bullseye || -e $root/usr/local/bin/g++ ]] || "$repo/packaging/install-toolchain.sh" "$root"
+fi
 [ "$release" != experimental ] || add_libtorrent_2_1
 if [ -n "$install" ]; then
     rm -rf "$root/root/shoal"
@@ -64,10 +70,9 @@ elif [ $# -gt 0 ]; then
     copy_tree "$root/root/shoal"
     timed "$@"
 elif [ "$release" = "$archive_suite" ]; then
-    copy_tree "$root/root/shoal"
     timed examples/quickstart.sh
     inside DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends libgmock-dev python3 redis-server >/dev/null
-    inside packaging/configure.sh -Wno-dev >/dev/null
+    inside packaging/configure.sh -Wno-author >/dev/null
     timed cmake --build --preset release --target unit_tests policy_plugin_tests
     timed ctest --preset release -L unit -j "$((2 * $(nproc)))"
     timed build/release/bin/policy_plugin_tests --gtest_brief=1  # the assumptions about libtorrent's internals

@@ -9,9 +9,9 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 12)
 
 # The default linker is slow with the many sections of unoptimised, instrumented code.
 if(SHOAL_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  find_program(SHOAL_LLD ld.lld)
+  find_program(SHOAL_LLD ld.lld-22)
   if(SHOAL_LLD)
-    add_link_options(-fuse-ld=lld)
+    add_link_options(--ld-path=${SHOAL_LLD})
   endif()
 endif()
 

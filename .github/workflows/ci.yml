@@ -22,13 +22,18 @@ jobs:
       - name: Install git
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           # clang-tidy compares the tree with the base of the change.
           fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install GCC and CMake
+        run: packaging/install-toolchain.sh
       - name: Test
         env:
           SHOAL_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}

@@ -51,6 +51,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - name: Install GCC and CMake
+        run: packaging/install-toolchain.sh
       - name: Test
         env:
           NAME: ${{ matrix.name }}
@@ -73,11 +75,16 @@ jobs:
       - name: Install git and GitHub's client
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates gh git
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates curl gh git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install GCC and CMake
+        run: packaging/install-toolchain.sh
       - uses: azure/setup-helm@v4
       - name: Build
         env:

@@ -47,7 +47,7 @@ void add_trust_options(CLI::App& command, CommonOptions& options) {
 std::string read_pem(const std::filesystem::path& path, const std::string& what) {
     constexpr std::size_t kMaxBytes = 1u << 20;
     std::string text = read_text_file(path, kMaxBytes);
-    if (text.find(what + "-----") == std::string::npos)
+    if (!text.contains(what + "-----"))
         throw Error(ExitCode::kUsage, path.string(), "it contains no " + what, "a PEM file is needed");
     return text;
 }

@@ -235,7 +235,7 @@ void check_hook(const std::string& option, const std::string& command) {
     if (words.empty()) return;
     const std::string& program = words.front();
     const auto runs = [](const std::string& path) { return ::access(path.c_str(), X_OK) == 0; };
-    if (program.find('/') != std::string::npos) {
+    if (program.contains('/')) {
         if (!runs(program)) throw file_error(program, errno);
         return;
     }
@@ -270,7 +270,7 @@ std::string zone_of_daemon(const DaemonCommandOptions& options) {
     if (!named.empty() || options.zone_file.empty() || !fs::exists(options.zone_file)) return named;
     constexpr std::size_t kMaxBytes = 4096;
     std::string zone(trimmed(read_file(options.zone_file, kMaxBytes)));
-    if (zone.size() > kMaxZoneLength || zone.find('\n') != std::string::npos)
+    if (zone.size() > kMaxZoneLength || zone.contains('\n'))
         throw Error(ExitCode::kUsage, options.zone_file.string(), "this is not the name of a zone",
                     "write one line of at most " + std::to_string(kMaxZoneLength) + " bytes");
     return zone;

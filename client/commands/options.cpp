@@ -81,7 +81,7 @@ void add_torrent_arguments(CLI::App& command, std::vector<std::string>& torrents
 CLI::Validator known_word(const std::string& kind, const std::vector<std::string>& words) {
     return CLI::Validator(
         [kind, words](const std::string& text) {
-            if (std::find(words.begin(), words.end(), text) != words.end()) return std::string();
+            if (std::ranges::contains(words, text)) return std::string();
             const auto meant = nearest(text, words);
             return meant
                        ? fmt::format("there is no {} '{}': did you mean '{}'?", kind, text, *meant)

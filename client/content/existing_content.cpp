@@ -138,7 +138,7 @@ std::vector<bool> matching_pieces(const std::string& manifest_bytes, const manif
         options.skipped.insert(options.skipped.end(), at(first_piece), at(end_piece));
     }
     std::vector<bool> matching(manifest.piece_count, false);
-    if (std::find(skipped.begin(), skipped.end(), false) == skipped.end()) return matching;
+    if (!std::ranges::contains(skipped, false)) return matching;
     const hashing::Content content(std::move(files));
     options.piece_size = manifest.piece_size;
     options.on_unreadable = hashing::OnUnreadable::kMark;

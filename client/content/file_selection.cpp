@@ -16,7 +16,7 @@ constexpr std::size_t kListedFiles = 10;  // in an error: enough to see a typing
 
 bool matches(const std::string& glob, const manifest::Manifest& manifest, const manifest::FileEntry& file) {
     if (manifest::glob_matches(glob, file.path)) return true;
-    const bool with_root = glob.find('/') != std::string::npos && !manifest.single_file;
+    const bool with_root = glob.contains('/') && !manifest.single_file;
     return with_root && manifest::glob_matches(glob, manifest.name + "/" + file.path);
 }
 

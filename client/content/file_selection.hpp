@@ -14,11 +14,11 @@ namespace shoal::client {
 inline constexpr std::int8_t kUnwanted = -2;  ///< see Swarm::choose_files
 
 inline bool any_set(const std::vector<bool>& bits) {
-    return std::find(bits.begin(), bits.end(), true) != bits.end();
+    return std::ranges::contains(bits, true);
 }
 /// False for an empty vector.
 inline bool all_set(const std::vector<bool>& bits) {
-    return !bits.empty() && std::find(bits.begin(), bits.end(), false) == bits.end();
+    return !bits.empty() && !std::ranges::contains(bits, false);
 }
 
 /// Calls `visit` with the number and the entry of each file. Padding has no number.

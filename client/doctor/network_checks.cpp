@@ -57,7 +57,7 @@ bool has_announce_parameters(const std::string& url) {
 bool accepts_connection(const std::string& url, const SourceAddress& source) {
     std::string server(split_url(url).value().authority);
     server.erase(0, server.rfind('@') + 1);
-    if (server.ends_with(']') || server.find(':') == std::string::npos)
+    if (server.ends_with(']') || !server.contains(':'))
         server += url.starts_with("https://") ? ":443" : ":80";
     return std::ranges::any_of(client::resolve(server), [&](const Endpoint& endpoint) {
         const FileDescriptor socket = source.connect(endpoint, SOCK_STREAM);
@@ -212,9 +212,7 @@ TrackerCheck check_fleet_tracker(const std::string& url, const fleet::Fleet& fle
         check_tracker(url_with_key, info_hash, false, sources, fleet.authorities_for(url_with_key));
     result.check.name = name;
     result.check.found = without_url_secrets(result.check.found);
-    const auto is_refused = [](const TrackerCheck& one) {
-        return one.check.found.find("closed fleet") != std::string::npos;
-    };
+    const auto is_refused = [](const TrackerCheck& one) { return one.check.found.contains("closed fleet"); };
     if (is_refused(result))
         result.check = {name, State::kFail, "it does not accept this host's fleet file",
                         "copy the current fleet file to this host and to the tracker"};
@@ -266,7 +264,7 @@ Check check_dht_node(const std::string& node, const Sources& sources) {
     try {
         const std::string answer =
             ask_by_udp(node, "d1:ad2:id20:shoal-doctor-0000000e1:q4:ping1:t2:dr1:y1:qe", sources);
-        if (answer.find("1:y1:r") == std::string::npos)
+        if (!answer.contains("1:y1:r"))
             check = {check.name, State::kFail, "does not answer" + sources.front().note(), kUnreachable};
     } catch (const Error& error) {
         check = {check.name, State::kFail, error.what(), kUnreachable};

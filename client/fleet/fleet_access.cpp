@@ -39,8 +39,7 @@ void FleetAccess::reload() const {
 void FleetAccess::authorize(fetch::HttpRequest& request) const {
     const bool api = request.route == fetch::Route::kTrackerApi;
     // A file that the user names may be one of a tracker's API, such as a release's manifest.
-    const bool api_file =
-        request.route == fetch::Route::kFile && request.url.find("/api/v1/channels/") != std::string::npos;
+    const bool api_file = request.route == fetch::Route::kFile && request.url.contains("/api/v1/channels/");
     const auto fleet = api || api_file ? current() : nullptr;
     if (!fleet) return;
     if (!fleet->is_own_tracker(request.url)) {

@@ -103,7 +103,7 @@ void add_programs(std::vector<StoredItem>& items) {
     std::string records;
     for (const HostRecord& host : HostRecord::load_joined(records_directory())) records += host.program;
     for (const InstalledCopy& copy : installed_copies()) {
-        const bool is_service = records.find(copy.path.filename().string()) != std::string::npos;
+        const bool is_service = records.contains(copy.path.filename().string());
         items.push_back({"program", copy.path, 0,
                          copy.is_running ? "it is running"
                          : is_service    ? "a host's daemon uses it"

@@ -63,9 +63,8 @@ TrackerService tracker_service(const FleetAccess& fleet, const Endpoint& listen)
             "[Unit]\nConditionHost=" + machine_name() + "\n");
         const std::string mark = text_or_nothing(database.string() + ".fleet");
         const std::string command = service.started_command();
-        if (mark.empty()
-                ? command.empty() || command.find('"' + fleet.path().string() + '"') != std::string::npos
-                : fleet.current()->has_mark(mark))
+        if (mark.empty() ? command.empty() || command.contains('"' + fleet.path().string() + '"')
+                         : fleet.current()->has_mark(mark))
             return {service, program, database};
     }
 }

@@ -36,7 +36,7 @@ std::vector<Endpoint> resolve(const std::string& host_and_port) {
         sockaddr_storage address{};
         std::memcpy(&address, entry->ai_addr, entry->ai_addrlen);
         const Endpoint endpoint = to_endpoint(address);
-        if (std::ranges::find(endpoints, endpoint) == endpoints.end()) endpoints.push_back(endpoint);
+        if (!std::ranges::contains(endpoints, endpoint)) endpoints.push_back(endpoint);
     }
     return endpoints;
 }

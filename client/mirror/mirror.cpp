@@ -19,8 +19,7 @@ http::ServerOptions server_options(const MirrorOptions& options) {
 }
 
 bool is_containerd_pull(const Exchange& client) {
-    return client.status() == 200 && client.path.find("/manifests/") != std::string::npos &&
-           client.is_containerd();
+    return client.status() == 200 && client.path.contains("/manifests/") && client.is_containerd();
 }
 
 }  // namespace

@@ -14,9 +14,11 @@ void report_audit(const remote::AuditReplies& replies, bool json) {
     std::map<std::string, std::size_t> counts;
     nlohmann::json list = nlohmann::json::array();
     for (const auto& reply : replies) {
-        const auto results = reply.answer
-                                 ? *reply.answer
-                                 : std::vector<daemon::AuditResult>{{"", "unchecked", reply.error->what()}};
+        std::vector<daemon::AuditResult> results;
+        if (reply.answer)
+            results = *reply.answer;
+        else
+            results.push_back({"", "unchecked", reply.error->what()});
         for (const auto& [name, result, why] : results) {
             ++counts[result];
             list.push_back({{"host", reply.host}, {"name", name}, {"result", result}, {"why", why}});

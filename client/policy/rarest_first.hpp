@@ -102,7 +102,7 @@ class RarestFirst {
                 entry.key().first = Class::kSomebodyHasIt;
                 line.insert(std::move(entry));
                 at = line.begin();
-            } else if (std::find(refused.begin(), refused.end(), at->first) != refused.end()) {
+            } else if (std::ranges::contains(refused, at->first)) {
                 ++at;
             } else {
                 return at->first;

@@ -22,7 +22,7 @@ std::set<std::string> packages_of(const NamedFiles& libraries) {
     // It fails if some library belongs to no package, and still lists the others: "libc6:amd64: PATH".
     for_each_entry(run_system_tool(search).output, [&](const TextLine& line) {
         const std::string_view package = line.text.substr(0, line.text.find(": "));
-        if (package.find(' ') == std::string_view::npos) packages.emplace(package);  // not a diversion
+        if (!package.contains(' ')) packages.emplace(package);  // not a diversion
     });
     return packages;
 }

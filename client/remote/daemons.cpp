@@ -15,7 +15,7 @@ std::vector<RpcAddress> parse_daemons(const std::vector<std::string>& texts) {
     std::set<std::pair<std::string, std::string>> seen;
     for (const std::string& text : texts) {
         std::error_code ignored;
-        const bool path = text.find('/') != std::string::npos && text.find(':') == std::string::npos;
+        const bool path = text.contains('/') && !text.contains(':');
         const std::string list = path && std::filesystem::is_regular_file(text, ignored) ? "@" + text : text;
         const std::vector<ListedHost> hosts = read_hosts({list});
         if (hosts.empty() && list.starts_with('@'))
@@ -40,7 +40,7 @@ bool is_on_this_host(const RpcAddress& daemon) {
 
 std::string rpc_credentials(const std::string& option, const std::filesystem::path& file) {
     const std::string credentials = !option.empty() ? option : file.empty() ? "" : read_secret(file);
-    if (!credentials.empty() && credentials.find(':') == std::string::npos)
+    if (!credentials.empty() && !credentials.contains(':'))
         throw Error(ExitCode::kUsage, "credentials", "invalid format", "use USER:PASSWORD");
     return credentials;
 }

@@ -110,9 +110,7 @@ void keep_sites(Hosts& hosts, const std::vector<std::string>& sites) {
                         ? "define sites with 'shoal-tracker --site', or with zone=NAME in the host file"
                         : fmt::format("the sites are {}", fmt::join(names, ", ")));
     }
-    std::erase_if(hosts, [&](const RpcAddress& host) {
-        return std::find(sites.begin(), sites.end(), host.site) == sites.end();
-    });
+    std::erase_if(hosts, [&](const RpcAddress& host) { return !std::ranges::contains(sites, host.site); });
 }
 
 }  // namespace

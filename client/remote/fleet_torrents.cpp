@@ -27,8 +27,7 @@ std::vector<FleetTorrent> fleet_torrents(const std::vector<TorrentRow>& rows) {
         torrent.rate_down += row.rate_down;
         torrent.rate_up += row.rate_up;
         for (const std::string& label : row.labels) {
-            if (std::find(torrent.labels.begin(), torrent.labels.end(), label) == torrent.labels.end())
-                torrent.labels.push_back(label);
+            if (!std::ranges::contains(torrent.labels, label)) torrent.labels.push_back(label);
         }
     }
     for (FleetTorrent& torrent : torrents) torrent.mean /= static_cast<double>(torrent.hosts);

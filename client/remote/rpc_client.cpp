@@ -37,7 +37,7 @@ std::optional<std::string> host_and_port(const std::string& text) {
     constexpr std::string_view kInNoHost = "/@?# \t";
     if (text.empty() || text.find_first_of(kInNoHost) != std::string::npos) return std::nullopt;
     if (IpAddress::parse(text)) {
-        const bool v6 = text.find(':') != std::string::npos;
+        const bool v6 = text.contains(':');
         return (v6 ? "[" + text + "]" : text) + std::string(kPort);
     }
     const auto colon = text.find(':', text.front() == '[' ? text.find(']') : 0);
@@ -90,7 +90,7 @@ std::string RpcClient::name() const {
 std::string RpcClient::find_socket() {
     const std::string& named = address_.unix_socket.native();
     const bool by_default = is_default_address(address_);
-    if (!by_default && (!named.starts_with('@') || named.find('/') != std::string::npos)) return named;
+    if (!by_default && (!named.starts_with('@') || named.contains('/'))) return named;
     if (!by_default && !user_) user_ = find_user(named.substr(1));
     if (!by_default && !user_)
         throw Error(ExitCode::kUsage, "--rpc " + address_.name, "there is no such user");
@@ -128,7 +128,7 @@ void RpcClient::check_version(const fetch::HttpHead& answer) {
     if (std::exchange(has_checked_version_, true) || !is_too_old(answer.field("shoal-version"))) return;
     // Transmission has no such field either.
     const std::string theirs = call("session-get", {{"fields", {"version"}}}).value("version", "");
-    if (theirs.find("shoal") != std::string::npos)
+    if (theirs.contains("shoal"))
         throw Error(ExitCode::kUsage, name(), "runs a shoal that is too old",
                     "upgrade it with 'shoal fleet join' or its package, or restart it with this version");
 }

@@ -76,7 +76,7 @@ void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* 
 }  // namespace
 
 Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow) {
-    const bool all = torrents.empty() || std::find(torrents.begin(), torrents.end(), "all") != torrents.end();
+    const bool all = torrents.empty() || std::ranges::contains(torrents, "all");
     if (all) return fetch_rows(client, nullptr, slow);
     Rows rows = matching(client, torrents);
     return slow ? fetch_rows(client, ids_of(rows), true) : rows;

@@ -30,7 +30,7 @@ Indices indices_of(const std::vector<TorrentRow>& rows, const Fits& fits) {
 }
 
 bool has_label(const TorrentRow& row, const std::string& label) {
-    return std::find(row.labels.begin(), row.labels.end(), label) != row.labels.end();
+    return std::ranges::contains(row.labels, label);
 }
 
 /// `found`, which must be one torrent.
@@ -79,7 +79,7 @@ bool checks(const TorrentRow& row) {
 
 std::vector<TorrentRow> match_torrents(const std::vector<TorrentRow>& rows,
                                        const std::vector<std::string>& words) {
-    if (std::find(words.begin(), words.end(), "all") != words.end()) return rows;
+    if (std::ranges::contains(words, "all")) return rows;
     std::set<std::size_t> chosen;
     for (const std::string& word : words) {
         for (const std::size_t i : named(rows, word)) chosen.insert(i);

@@ -36,7 +36,7 @@ SourceMounts::SourceMounts(const manifest::CreateOptions& source, Channel channe
     stored_ = std::getline(in, title) && title == (is_push() ? kPushMountsTitle : kChannelMountsTitle);
     for (std::string key, value; stored_ && in >> std::quoted(key) >> std::quoted(value);) {
         FileSystem& known = known_[source_.content / key / ""];
-        known.mounted = is_push() || value.find(' ' + key) != std::string::npos;
+        known.mounted = is_push() || value.contains(' ' + key);
         (is_push() ? known.samples.emplace_back() : known.identifier) = value;
     }
 }

@@ -115,7 +115,7 @@ bool another_announce_works(const lt::tracker_error_alert& alert) {
 
 std::string explained(const lt::error_code& error) {
     const std::string message = error.message();
-    if (message.find("certificate verify failed") == std::string::npos) return message;
+    if (!message.contains("certificate verify failed")) return message;
     return message + ": " + Authorities::of_environment().advice();
 }
 

@@ -41,7 +41,7 @@ bool is_private(const IpAddress& address) {
 std::string why_forbidden(const IpAddress& address, const std::string& url, const Rules& rules) {
     if (!rules.networks.empty() && !any_contains(rules.networks, address))
         return address.to_string() + " is not allowed by --peers-from";
-    if (rules.strangers && url.find('?') != std::string::npos && is_private(address))
+    if (rules.strangers && url.contains('?') && is_private(address))
         return "--profile internet forbids URLs with a query on private addresses";
     return {};
 }
@@ -125,7 +125,7 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
 Finding judge_size(const Answer& answer, const FilePart& part) {
     const auto size = size_told(answer);
     const std::string type = answer.head.field("content-type");
-    if (answer.head.status == 200 && type.find("html") != std::string::npos && size != part.file_size)
+    if (answer.head.status == 200 && type.contains("html") && size != part.file_size)
         return bad("returned a web page instead of the file, possibly a login page",
                    "use a URL that needs no login, such as a presigned URL");
     if (size && *size != part.file_size)

@@ -18,7 +18,7 @@ RootDraft::Signers signers_by(const SignedRoot& root, const Root& by) {
     const std::vector<PublicKey> signers = signers_of(root, by.root_keys);
     RootDraft::Signers out{by.version, static_cast<std::int64_t>(signers.size()), by.threshold, {}};
     for (const PublicKey& key : by.root_keys)
-        if (std::find(signers.begin(), signers.end(), key) == signers.end()) out.others.push_back(key);
+        if (!std::ranges::contains(signers, key)) out.others.push_back(key);
     return out;
 }
 

@@ -20,9 +20,7 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
   set_source_files_properties(avx2_kernel.cpp avx512_kernel.cpp sha_ni_kernel.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
   set_source_files_properties(sha_ni_kernel.cpp PROPERTIES COMPILE_OPTIONS "-msha;-msse4.1")
   set_source_files_properties(avx2_kernel.cpp PROPERTIES COMPILE_OPTIONS "-mavx2")
-  # g++ 12 warns about its own avx512fintrin.h (GCC bug 105593).
-  set_source_files_properties(avx512_kernel.cpp PROPERTIES COMPILE_OPTIONS
-    "-mavx512f;-mavx512bw;-mavx512vl;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
+  set_source_files_properties(avx512_kernel.cpp PROPERTIES COMPILE_OPTIONS "-mavx512f;-mavx512bw;-mavx512vl")
 endif()
 
 add_subdirectory(chunks)

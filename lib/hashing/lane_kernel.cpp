@@ -8,8 +8,6 @@
 #include <vector>
 
 #ifdef SHOAL_X86_KERNELS
-#include <cpuid.h>
-
 #include "hashing/x86_kernels.hpp"
 #endif
 
@@ -41,15 +39,8 @@ void compress_sha256_openssl(std::uint32_t* states, const std::byte* const* data
 }
 
 #ifdef SHOAL_X86_KERNELS
-/// __builtin_cpu_supports knows no "sha" in g++ 12 and clang 14.
 bool has_sha_instructions() {
-    constexpr unsigned kShaBit = 1u << 29;  // CPUID leaf 7, EBX
-    unsigned eax = 0;
-    unsigned ebx = 0;
-    unsigned ecx = 0;
-    unsigned edx = 0;
-    return __get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) != 0 && (ebx & kShaBit) != 0 &&
-           __builtin_cpu_supports("sse4.1");
+    return __builtin_cpu_supports("sha") && __builtin_cpu_supports("sse4.1");
 }
 
 bool has_avx512() {

@@ -28,9 +28,7 @@ ChmodRules::Rule ChmodRules::parse(std::string_view text, mode_t umask) {
     const std::size_t sign = text.find_first_not_of("ugoa");
     if (sign == std::string_view::npos || text.find_first_of("+-=") != sign) throw invalid(false);
     const std::string_view letters = text.substr(sign + 1);
-    const auto bits_for = [&](char letter, mode_t bits) {
-        return letters.find(letter) == std::string_view::npos ? 0 : bits;
-    };
+    const auto bits_for = [&](char letter, mode_t bits) { return letters.contains(letter) ? bits : 0; };
     if (letters.find_first_not_of(text[sign] == '-' ? "rwxXts" : "rwxXt") != std::string_view::npos)
         throw invalid(bits_for('s', S_ISUID) != 0);
 

@@ -249,7 +249,7 @@ class Walker {
 
     static void check_name(const std::string& name, const std::string& on_disk) {
         auto problem = name_problem(name);
-        if (name.find("_____padding_file_") != std::string::npos) problem = "marks a padding file";
+        if (name.contains("_____padding_file_")) problem = "marks a padding file";
         if (problem) {
             throw Error(ExitCode::kFileSystem, printable(on_disk), fmt::format("the name {}", *problem),
                         "other clients would rename it: rename it, or leave it out with --exclude");

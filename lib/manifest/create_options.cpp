@@ -51,12 +51,12 @@ void check_url(std::string_view option, std::string_view url) {
 /// Everybody who gets the manifest reads it.
 void check_authority(const std::string& pem) {
     if (pem.empty()) return;
-    if (pem.find("PRIVATE KEY") != std::string::npos) {
+    if (pem.contains("PRIVATE KEY")) {
         throw Error(ExitCode::kUsage, "--ssl-ca",
                     "the file contains a private key, and the manifest would publish it",
                     "name the authority's certificate alone");
     }
-    if (pem.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
+    if (!pem.contains("-----BEGIN CERTIFICATE-----")) {
         throw Error(ExitCode::kUsage, "--ssl-ca", "the file contains no certificate", "a PEM file is needed");
     }
 }

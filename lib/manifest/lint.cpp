@@ -44,7 +44,7 @@ bool is_loopback(const std::string& host) {
 void check_url(const std::string& url, std::string_view what, std::initializer_list<std::string_view> schemes,
                Findings& out) {
     const LintedUrl parts = linted_url(url);
-    if (std::find(schemes.begin(), schemes.end(), parts.scheme) == schemes.end()) {
+    if (!std::ranges::contains(schemes, parts.scheme)) {
         out.push_back(fmt::format("{} {}: clients support only {}", what, url, fmt::join(schemes, ", ")));
     } else if (is_loopback(parts.host)) {
         out.push_back(fmt::format("{} {}: reachable only from this machine", what, url));
@@ -115,8 +115,7 @@ std::optional<std::string> windows_problem(std::string_view name) {
     constexpr std::array<std::string_view, 4> kDevices{"con", "prn", "aux", "nul"};
     const bool numbered = stem.size() == 4 && (stem.starts_with("com") || stem.starts_with("lpt")) &&
                           stem[3] >= '1' && stem[3] <= '9';
-    if (numbered || std::find(kDevices.begin(), kDevices.end(), stem) != kDevices.end())
-        return "is a reserved device name";
+    if (numbered || std::ranges::contains(kDevices, stem)) return "is a reserved device name";
     return std::nullopt;
 }
 

@@ -67,8 +67,8 @@ std::vector<std::string> parse_nodes(const lt::bdecode_node& top) {
         const std::string_view host = view(pair.list_string_value_at(0));
         const std::int64_t port = pair.list_int_value_at(1);
         if (host.empty() || port < 1 || port > 65535) continue;
-        nodes.push_back(host.find(':') == std::string_view::npos ? fmt::format("{}:{}", host, port)
-                                                                 : fmt::format("[{}]:{}", host, port));
+        nodes.push_back(host.contains(':') ? fmt::format("[{}]:{}", host, port)
+                                           : fmt::format("{}:{}", host, port));
     }
     return nodes;
 }

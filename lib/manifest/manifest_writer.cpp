@@ -221,7 +221,7 @@ std::optional<std::pair<std::string, std::uint16_t>> split_node(std::string_view
     if (host.starts_with('[') && host.ends_with(']')) {
         host = host.substr(1, host.size() - 2);
         if (host.empty()) return std::nullopt;
-    } else if (host.find(':') != std::string_view::npos) {
+    } else if (host.contains(':')) {
         return std::nullopt;
     }
     return std::pair{std::string(host), *port};

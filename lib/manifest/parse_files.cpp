@@ -51,9 +51,9 @@ std::uint64_t checked_size(std::optional<std::int64_t> length, std::string_view 
 FileEntry parse_entry(const StrictDict& dict, std::string_view source_name) {
     FileEntry file;
     const std::string_view attr = dict.string("attr").value_or("");
-    file.pad = attr.find('p') != std::string_view::npos;
-    file.executable = attr.find('x') != std::string_view::npos;
-    if (attr.find('l') != std::string_view::npos) {
+    file.pad = attr.contains('p');
+    file.executable = attr.contains('x');
+    if (attr.contains('l')) {
         const lt::bdecode_node target = dict.list("symlink path");
         if (!target || target.list_size() == 0) {
             throw bad_torrent(source_name, "a symbolic link has no target");
@@ -114,7 +114,7 @@ TreeEntry parse_tree_entry(const lt::bdecode_node& node, std::string_view source
                     std::string(dict.string("link").value_or(""))};
     if (entry.path.size() >= PATH_MAX || entry.link.size() >= PATH_MAX)
         throw bad_torrent(source_name, "a tree entry is longer than a file system allows");
-    if (entry.link.find('\0') != std::string::npos)
+    if (entry.link.contains('\0'))
         throw bad_torrent(source_name, "the target of a symbolic link contains a NUL");
     for (const std::string_view element : split_path(entry.path)) check_element(element, source_name);
     return entry;
@@ -148,7 +148,7 @@ ParsedFiles parse_v1_files(const lt::bdecode_node& list, std::string_view source
             throw bad_torrent(source_name, "a file has no path");
         }
         // How BitComet marked padding before BEP 47; libtorrent honours it.
-        if (file.path.find("_____padding_file_") != std::string::npos) file.pad = true;
+        if (file.path.contains("_____padding_file_")) file.pad = true;
         out.files.push_back(std::move(file));
     }
     return out;

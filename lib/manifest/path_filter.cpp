@@ -55,7 +55,7 @@ bool glob_matches(std::string_view pattern, std::string_view path, bool is_direc
     const auto matches = [&](std::string_view text) {
         return ::fnmatch(glob.c_str(), std::string(text).c_str(), 0) == 0;
     };
-    if (glob.find('/') == std::string::npos) {
+    if (!glob.contains('/')) {
         const auto elements = split_path(path);
         return std::any_of(elements.begin(), elements.end(), matches);
     }

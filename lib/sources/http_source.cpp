@@ -38,7 +38,7 @@ HttpSource::HttpSource(const std::string& url, bool seeded)
         password_ = percent_decoded(password).value_or(std::string(password));
         url_ = fmt::format("{}://{}", parts.scheme, parts.rest.substr(at + 1));
     }
-    if (url_.find('#') != std::string::npos)
+    if (url_.contains('#'))
         throw Error(ExitCode::kUsage, without_query(url_),
                     "the URL has a fragment, which is never sent to the server",
                     "remove the '#' and everything after it");
@@ -113,7 +113,7 @@ HttpSource::Access HttpSource::probe_with(std::function<void(fetch::HttpRequest&
     if (file.authorize) {
         access.web_seed = {};
         access.warnings.push_back(file.label + " is private, so it is not used as a web seed");
-    } else if (url_.find('?') != std::string::npos) {
+    } else if (url_.contains('?')) {
         access.web_seed = {};
         if (seeded_)
             access.warnings.push_back(

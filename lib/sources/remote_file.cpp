@@ -164,7 +164,7 @@ std::optional<std::string> next_page_query(const fetch::HttpHead& head) {
     for (std::string_view link : split_at(links, '<')) {
         std::string_view url = take_until(link, '>');
         take_until(url, '?');
-        if (link.find("next") != std::string_view::npos) return std::string(url);
+        if (link.contains("next")) return std::string(url);
     }
     return std::nullopt;
 }

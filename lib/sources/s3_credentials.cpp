@@ -37,7 +37,7 @@ ProcessKey run_key_program(const KeyProgram& program, const Stopped& stopped) tr
     constexpr std::size_t kMaxBytes = 1U << 20;
     const auto [code, output, errors] = run_program(program.command, kMaxBytes, stopped);
     if (stopped()) throw Error(ExitCode::kInterrupted, program.origin, "interrupted");
-    const bool is_old_cli = program.command.front() == "aws" && errors.find("usage: ") != std::string::npos;
+    const bool is_old_cli = program.command.front() == "aws" && errors.contains("usage: ");
     if (code != 0)
         throw KeyUnavailable(ExitCode::kFailed, program.origin,
                              fmt::format("{} ended with code {}", program.name, code),

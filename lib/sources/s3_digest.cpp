@@ -28,7 +28,7 @@ FileDigest full_object_checksum(const fetch::HttpHead& head) {
         std::size_t bytes;
     };
     const std::string type = head.field("x-amz-checksum-type");
-    const bool is_whole = type.empty() ? head.etag.find('-') == std::string::npos : type == "FULL_OBJECT";
+    const bool is_whole = type.empty() ? !head.etag.contains('-') : type == "FULL_OBJECT";
     for (const auto& [header, kind, bytes] : {Algorithm{"x-amz-checksum-crc64nvme", Kind::kCrc64Nvme, 8},
                                               {"x-amz-checksum-crc32c", Kind::kCrc32c, 4},
                                               {"x-amz-checksum-crc32", Kind::kCrc32, 4},
@@ -45,8 +45,7 @@ FileDigest full_object_checksum(const fetch::HttpHead& head) {
 FileDigest fetch_checksum(const RemoteFile& object, const Version& version, const FileDigest& otherwise,
                           const Stopped& stopped) try {
     constexpr std::uint64_t kMaxSmallBytes = 8U << 20;
-    if (version.length == 0 ||
-        (version.length <= kMaxSmallBytes && version.etag.find('-') == std::string::npos))
+    if (version.length == 0 || (version.length <= kMaxSmallBytes && !version.etag.contains('-')))
         return otherwise;
     const fetch::HttpHead head = read_head(object, {"x-amz-checksum-mode: ENABLED"}, stopped);
     const FileDigest checksum = full_object_checksum(head);

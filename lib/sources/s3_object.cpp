@@ -89,7 +89,7 @@ bool can_name_host(const std::string& bucket, const UrlText& endpoint) {
     const std::string_view host = endpoint.authority.substr(0, endpoint.authority.find(':'));
     // A certificate's wildcard covers no name with dots.
     return !host.starts_with('[') && !IpAddress::parse(host) &&
-           (endpoint.scheme == "http" || bucket.find('.') == std::string::npos);
+           (endpoint.scheme == "http" || !bucket.contains('.'));
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 /// libtorrent's requests to web seeds name the host without its port, and a signature covers that name.
 bool can_be_presigned(const std::string& url) {
     const std::string_view host = split_url(url).value().authority;
-    return host.find(':') == std::string_view::npos || host.ends_with(']');
+    return !host.contains(':') || host.ends_with(']');
 }
 
 }  // namespace

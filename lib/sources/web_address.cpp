@@ -61,8 +61,7 @@ bool is_page_text(std::string_view beginning) {
     constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
     if (beginning.starts_with(kByteOrderMark)) beginning.remove_prefix(kByteOrderMark.size());
     const std::string text = lower_case(trimmed(beginning));
-    return text.starts_with('<') &&
-           (text.find("<!doctype html") != std::string::npos || text.find("<html") != std::string::npos);
+    return text.starts_with('<') && (text.contains("<!doctype html") || text.contains("<html"));
 }
 
 }  // namespace shoal::sources

@@ -49,17 +49,9 @@ def inputs(build, checked):
     return sorted(contents, key=lambda unit: -sum(path.stat().st_size for path in contents[unit]))
 
 
-def plugin_options(build):
-    """Builds the plugin that keeps the checks out of system headers, and returns the options that load it."""
-    headers = "-isystem" + subprocess.check_output(["llvm-config", "--includedir"], text=True).strip()
-    plugin = build / "skip_system_headers.so"
-    subprocess.run(["clang++", "-std=c++17", "-shared", "-fPIC", headers, house.ROOT / "tests/house/skip_system_headers.cpp", "-o", plugin], check=True)
-    return [f"--load={plugin}", f"--extra-arg={headers}"]  # the plugin's own source is checked too
-
-
-def findings(build, unit, checked, options):
+def findings(build, unit, checked):
     """What clang-tidy reports about checked files in one unit, and why it failed if it could not compile the unit."""
-    done = subprocess.run(["clang-tidy", "-p", build, "--quiet", f"--config-file={house.ROOT / '.clang-tidy'}", *options, unit],
+    done = subprocess.run(["clang-tidy-22", "-p", build, "--quiet", f"--config-file={house.ROOT / '.clang-tidy'}", unit],
                           capture_output=True, text=True)
     diagnostics = list(DIAGNOSTIC.finditer(done.stdout))
     if done.returncode < 0 or (done.returncode != 0 and not diagnostics):
@@ -73,13 +65,12 @@ def check(build, units, checked):
     precompiled = re.findall(r"^build (\S+\.pch):", (build / "build.ninja").read_text(), re.MULTILINE)
     if precompiled:
         subprocess.run(["ninja", "-C", build, "--quiet", *precompiled], check=True)
-    options = plugin_options(build)
     control = build / "tidy_control.cpp"
     control.write_text("#include <string>\nbool is_empty(const std::string& text) { return text.size() == 0; }\n")
-    if "readability-container-size-empty" not in "".join(findings(build, control, {control}, options)):
-        return [f"{control}: clang-tidy with the plugin misses a known finding"]
+    if "readability-container-size-empty" not in "".join(findings(build, control, {control})):
+        return [f"{control}: clang-tidy misses a known finding"]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        return sorted(set().union(*pool.map(lambda unit: findings(build, unit, checked, options), units)))
+        return sorted(set().union(*pool.map(lambda unit: findings(build, unit, checked), units)))
 
 
 def main():

@@ -175,8 +175,7 @@ void run_create(CreateOptions options) {
         throw Error(ExitCode::kUsage, options.dry_run ? "--dry-run" : "--chunk-index",
                     "cannot be used with a URL or standard input", "put the content into a file first");
     if (streamed && options.create.web_seeds.empty() &&
-        sources::canonical_location(options.location).starts_with("http") &&
-        options.location.find('?') != std::string::npos)
+        sources::canonical_location(options.location).starts_with("http") && options.location.contains('?'))
         throw Error(ExitCode::kUsage, "the content URL",
                     "has a query, which may hold a token that the manifest would publish",
                     "remove the query, or name the URL that others may use with --web-seed");

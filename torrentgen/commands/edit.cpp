@@ -101,7 +101,7 @@ json to_json(const Lines& lines) {
 
 void print_difference(const Lines& before, const Lines& after) {
     const auto missing = [](const Lines& lines, const auto& line) {
-        return std::find(lines.begin(), lines.end(), line) == lines.end();
+        return !std::ranges::contains(lines, line);
     };
     for (const auto& line : before) {
         fmt::print("{} {:<13}{}\n", missing(after, line) ? '-' : ' ', line.first, printable(line.second));

@@ -11,7 +11,7 @@ namespace shoal::tracker {
 inline constexpr std::string_view kRetiredReleaseName = "/";
 
 inline bool is_release_name(std::string_view stored) {
-    return stored.find('/') != std::string_view::npos;
+    return stored.contains('/');
 }
 
 inline std::string stored_release_name(const std::string& shown) {

@@ -45,7 +45,7 @@ RedisNode parse_node(std::string_view text, std::uint16_t default_port) {
 }  // namespace
 
 std::string RedisNode::to_string() const {
-    const bool v6 = host.find(':') != std::string::npos;
+    const bool v6 = host.contains(':');
     return fmt::format("{}{}{}:{}", v6 ? "[" : "", host, v6 ? "]" : "", port);
 }
 

@@ -103,8 +103,7 @@ HostRecord read_host_report(std::string_view channel, std::string_view body, std
     if (from.contains("instance")) host.instance = text_of(from, "instance", kMostHost);
     if (continues != nullptr) *continues = from.value("continues", json()) == true;
     host.state = text_of(from, "state", kMostHost);
-    if (std::find(kStates.begin(), kStates.end(), host.state) == kStates.end())
-        throw refused("state", "is not a known state");
+    if (!std::ranges::contains(kStates, host.state)) throw refused("state", "is not a known state");
     host.why = text_of(from, "why", kMostWhy);
     host.current = number_of(from, "current");
     host.newest = number_of(from, "newest");

@@ -256,7 +256,7 @@ void ChannelFollowers::take_item(const client::ItemReceived& received) {
 
 void ChannelFollowers::take_release_item(Followed& one, const client::ItemReceived& received) {
     const auto& head = one.follower->head();
-    if (!head || received.item.find(channel::view(head->head.digest)) == std::string::npos) return;
+    if (!head || !received.item.contains(channel::view(head->head.digest))) return;
     try {
         one.released = channel::read_release_item(received.item, one.follower->root(), "a release");
     } catch (const Error& failure) {

@@ -81,8 +81,7 @@ LocalRelease release_from(const json& from) {
         release.previous = channel::read_release(release.signed_bytes, "a release").previous;
     }
     // It is deleted one day: it must be one below the channel's.
-    if (release.folder.empty() || release.folder.find('/') != std::string::npos ||
-        release.folder.front() == '.')
+    if (release.folder.empty() || release.folder.contains('/') || release.folder.front() == '.')
         throw damaged("folder");
     return release;
 }

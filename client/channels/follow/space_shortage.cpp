@@ -26,7 +26,7 @@ bool SpaceShortage::make_room(const std::string& why, std::uint64_t missing, boo
                               const KeptReleases::Wanted& wanted, std::int64_t now) {
     if (is_freeing(now)) return true;
     // The daemon's state may be on another disk, and the previous release would not help that one.
-    const bool is_own_disk = why.find(directory) != std::string::npos;
+    const bool is_own_disk = why.contains(directory);
     if (kept.free_space(std::max<std::uint64_t>(missing, 1), is_own_disk, wanted)) {
         deleted_at_ = now;
         return true;

@@ -41,7 +41,7 @@ fs::path file_of(const std::string& name_or_path, const FleetAccess& fleet) {
 /// A channel file is bencoded, so only what an editor adds around it can be undone.
 std::string read_channel_bytes(const fs::path& path) {
     const std::string bytes = read_file(path, channel::kMaxChannelFileBytes);
-    if (is_utf16(bytes) || bytes.find("minisign secret key\r") != std::string::npos)
+    if (is_utf16(bytes) || bytes.contains("minisign secret key\r"))
         throw Error(ExitCode::kRefused, path.string(),
                     is_utf16(bytes) ? "it was converted to UTF-16" : "its line breaks were converted",
                     "it is a binary file: copy it again without conversion");

@@ -101,8 +101,7 @@ std::filesystem::path LocalDaemon::serve(const std::string& manifest, const std:
         const bool in_source = place.folder == source.parent_path() && place.name == source.filename();
         if (place.hash == hash)
             before = place.folder;
-        else if (in_source &&
-                 std::find(place.labels.begin(), place.labels.end(), label) != place.labels.end())
+        else if (in_source && std::ranges::contains(place.labels, label))
             old.push_back(place.torrent);
     }
     const json request{{"metainfo", encode_base64(manifest)},

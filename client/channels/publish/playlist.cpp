@@ -11,7 +11,7 @@
 namespace shoal::client {
 
 std::vector<std::string> playlist_segments(const std::string& path, const std::string& text) {
-    if (text.find("#EXT-X-TARGETDURATION") == std::string::npos) return {};
+    if (!text.contains("#EXT-X-TARGETDURATION")) return {};
     constexpr std::string_view kAttribute = "URI=\"";
     const std::filesystem::path directory = std::filesystem::path(path).parent_path();
     std::vector<std::string> segments;

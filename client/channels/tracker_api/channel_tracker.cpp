@@ -93,7 +93,7 @@ void ChannelTracker::refuse(const Answer& answer) const {
                         takes_token_ ? "pass a token with the necessary role in --token-file"
                                      : "copy the current fleet file to this host and to the tracker");
         case 403:
-            if (words.find("token") != std::string::npos)
+            if (words.contains("token"))
                 throw Error(ExitCode::kRefused, url_, words, "check the tracker's tokens and their roles");
             [[fallthrough]];
         case 409:

@@ -124,7 +124,7 @@ TorrentChange file_change(std::uint32_t files, const json& arguments) {
 std::optional<std::vector<std::string>> labels_argument(const json& arguments) {
     auto labels = texts_argument(arguments, "labels");
     for (const std::string& label : labels.value_or(std::vector<std::string>())) {
-        if (label.empty() || label.find(',') != std::string::npos)
+        if (label.empty() || label.contains(','))
             throw Error(ExitCode::kUsage, "labels", "must not be empty or hold a comma");
     }
     return labels;

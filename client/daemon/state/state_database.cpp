@@ -133,7 +133,7 @@ SQLite::Database open_or_mend(const fs::path& file) {
             const std::string found = database.execAndGet("PRAGMA quick_check(1)").getString();
             // The check tells of a read that failed only in its text. The file may be whole then, and to copy
             // it from a disk that fails would lose torrents.
-            if (found.find(fmt::format("error code={}", SQLITE_IOERR_CORRUPTFS)) != std::string::npos)
+            if (found.contains(fmt::format("error code={}", SQLITE_IOERR_CORRUPTFS)))
                 throw SQLite::Exception(found, SQLITE_IOERR);
             if (found != "ok") throw SQLite::Exception(found, SQLITE_CORRUPT);
             return database;

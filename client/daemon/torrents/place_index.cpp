@@ -7,7 +7,7 @@ namespace shoal::daemon {
 namespace {
 
 bool has_element(const std::filesystem::path& folder, const std::string& name) {
-    return std::find(folder.begin(), folder.end(), name) != folder.end();
+    return std::ranges::contains(folder, std::filesystem::path(name));
 }
 
 }  // namespace

@@ -94,10 +94,10 @@ RateRule parse_rate_rule(std::string_view text) {
     bool has_rate = false;
     std::istringstream words{std::string(text)};
     for (std::string word; words >> word;) {
-        if (word.find('=') != std::string::npos) {
+        if (word.contains('=')) {
             if (!parse_rate_part(word, rule.rates)) refuse(text, word);
             has_rate = true;
-        } else if (word.find(':') != std::string::npos) {
+        } else if (word.contains(':')) {
             if (has_span || !parse_span(word, rule)) refuse(text, word);
             has_span = true;
         } else {

@@ -201,7 +201,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
         }
         std::vector<std::string>& labels = other.record.settings.labels;
         for (const std::string& label : request.labels)
-            if (std::find(labels.begin(), labels.end(), label) == labels.end()) labels.push_back(label);
+            if (!std::ranges::contains(labels, label)) labels.push_back(label);
         if (already_serves(other, record.folder)) {
             StartRequest(parts_, starter_).start(other);
             return {other.number(), true};

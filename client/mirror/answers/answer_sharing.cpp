@@ -88,7 +88,7 @@ bool AnswerSharing::offer_changes(TrackerServer& tracker, Progress& progress) {
     if (!result.is_object() || !result["instance"].is_string()) return false;
     const nlohmann::json& wanted = result["wanted"];
     for (const StoredAnswer& answer : answers) {
-        if (std::find(wanted.begin(), wanted.end(), answer.key) == wanted.end()) continue;
+        if (!std::ranges::contains(wanted, nlohmann::json(answer.key))) continue;
         request = tracker.api().request("PUT", fmt::format("answers/{}?time={}", answer.key, answer.time));
         request.body = answer.bytes;
         if (!ask(tracker, request, progress.connection)) return false;

@@ -18,7 +18,7 @@ Upstream parse_upstream(const std::string& value) {
     if (named) upstream.name = take_until(text, '=');
     while (text.ends_with('/')) text.remove_suffix(1);
     // After an earlier /v2/, the last one shows that the path is no prefix.
-    if (text.ends_with("/v2") && text.find("/v2/") == std::string_view::npos) text.remove_suffix(3);
+    if (text.ends_with("/v2") && !text.contains("/v2/")) text.remove_suffix(3);
     const auto url = parse_url(text);
     if (!url || !fetch::is_http(text) || text.find_first_of("?#") != std::string_view::npos)
         throw refusal("this is not the URL of a server", "use the form https://HOST or NAME=https://HOST");

@@ -20,7 +20,7 @@ constexpr std::uint64_t kReservedBytes = 4096;
 }  // namespace
 
 std::optional<ByteRange> parse_range(std::string_view header, std::uint64_t size) {
-    if (take_until(header, '=') != "bytes" || header.find('-') == std::string_view::npos) return std::nullopt;
+    if (take_until(header, '=') != "bytes" || !header.contains('-')) return std::nullopt;
     const std::string_view from = take_until(header, '-');
     const auto first = parse_number<std::uint64_t>(from);
     const auto last = parse_number<std::uint64_t>(header);

@@ -39,7 +39,7 @@ void erase_xet_hashes(nlohmann::json& value) {
 
 /// A client that sees a Xet hash downloads from the hub's own storage.
 void remove_xet_hashes(std::string& body) {
-    if (body.find("\"xetHash\"") == std::string::npos || measure_json(body).depth > kMaxJsonDepth) return;
+    if (!body.contains("\"xetHash\"") || measure_json(body).depth > kMaxJsonDepth) return;
     nlohmann::json document = try_parse_json(body);
     if (document.is_discarded()) return;
     erase_xet_hashes(document);

@@ -38,7 +38,7 @@ fetch::HttpAnswer manifest_answer(const fetch::HttpHead& head, const std::string
 bool accepts_all_manifests(const std::string& accept) {
     return std::ranges::all_of(std::array{"oci.image.index.v1", "oci.image.manifest.v1",
                                           "distribution.manifest.list.v2", "distribution.manifest.v2"},
-                               [&](const char* type) { return accept.find(type) != std::string::npos; });
+                               [&](const char* type) { return accept.contains(type); });
 }
 
 /// A HEAD confirms the tag and the client's access, because registries count only a GET as a pull. The

@@ -29,7 +29,7 @@ std::optional<fetch::HttpRequest> token_request(const fetch::HttpHead& refusal, 
                                    percent_encoded(credentials.value));
         return request;
     }
-    request.url += (request.url.find('?') == std::string::npos ? '?' : '&') + query;
+    request.url += (request.url.contains('?') ? '&' : '?') + query;
     if (credentials.kind == Credentials::Kind::kBasic)
         request.headers = {"Authorization: Basic " + credentials.value};
     return request;

@@ -48,9 +48,9 @@ std::vector<std::string> HostConnection::exchange() {
     exit_code_ = received.exit_code;
     std::vector<std::string> lines = lines_.add(received.output + (exit_code_ ? "\n" : ""));
     // A message that the exit has cut off is not a damaged one.
-    if (exit_code_ && lines.back().find(kMarker) != std::string::npos) lines.pop_back();
+    if (exit_code_ && lines.back().contains(kMarker)) lines.pop_back();
     for (const std::string& line : lines)
-        if (!line.empty() && line.find(kMarker) == std::string::npos) errors_ += line + "\n";
+        if (!line.empty() && !line.contains(kMarker)) errors_ += line + "\n";
     errors_ += received.errors;
     errors_.erase(0, errors_.size() - std::min(errors_.size(), kKeptErrorBytes));
     return lines;

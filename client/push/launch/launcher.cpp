@@ -88,8 +88,7 @@ std::vector<std::string> ssh_command(const Launcher& launcher, const Host& host)
 }
 
 bool mentions(std::string_view errors, std::initializer_list<std::string_view> texts) {
-    return std::ranges::any_of(
-        texts, [&](std::string_view text) { return errors.find(text) != std::string_view::npos; });
+    return std::ranges::any_of(texts, [&](std::string_view text) { return errors.contains(text); });
 }
 
 }  // namespace

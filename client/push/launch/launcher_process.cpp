@@ -25,7 +25,7 @@ LauncherProcess::LauncherProcess(const std::vector<std::string>& command, Poller
 HostConnection::Received LauncherProcess::receive() {
     const bool exited = process_.has_exited();
     Received received{process_.read_output(), process_.read_errors(), {}};
-    timed_out_ = timed_out_ || received.errors.find("timed out during banner exchange") != std::string::npos;
+    timed_out_ = timed_out_ || received.errors.contains("timed out during banner exchange");
     if (exited) {
         // After a normal exit its group stays, because it may hold a shared ssh connection.
         // A ProxyCommand that has outlived its ssh would keep its place in a queue, ahead of the next

@@ -80,7 +80,7 @@ std::optional<Failed> HostStatus::timed_out(const Timeouts& timeouts, Clock::tim
     if (state < HostState::kChecking || now - since < limit) return std::nullopt;
     const std::string message =
         fmt::format("made no progress for {}: {}", format_duration(limit), activity(now));
-    if (message.find(kMtuAdvice) != std::string::npos) return Failed{ExitCode::kNoPeer, message};
+    if (message.contains(kMtuAdvice)) return Failed{ExitCode::kNoPeer, message};
     if (progress.waits_for_disk)
         return Failed{ExitCode::kNoPeer, message + ": check the disk of the destination"};
     const bool cut_off = state == HostState::kDownloading && progress.seeds == 0;

@@ -97,7 +97,7 @@ SourceIdentity identify_source(const std::filesystem::path& source) {
 bool sees_probe(std::filesystem::path source, const Probe& probe) {
     for (std::uint64_t level = 0; level < probe.level && source.has_relative_path(); ++level)
         source = source.parent_path();
-    return manifest::is_working_directory(probe.name) && probe.name.find('/') == std::string::npos &&
+    return manifest::is_working_directory(probe.name) && !probe.name.contains('/') &&
            is_there(source / probe.name);
 }
 

@@ -130,7 +130,7 @@ std::size_t fitting_downloads() {
 /// With the torrent that it is about. The text may have no more than the path of a hidden folder.
 Error with_torrent(const Error& error, const std::string& torrent) {
     const std::string_view text = error.what();
-    if (torrent.empty() || text.find(torrent) != std::string_view::npos) return Error(error);
+    if (torrent.empty() || text.contains(torrent)) return Error(error);
     return Error(error.code(), torrent, text, {}, error.error_number());
 }
 

@@ -148,9 +148,8 @@ bool is_in_place(const Chunk& chunk, hashing::ContentReader& reader) {
 }
 
 bool has_whole_piece(const HeldBlocks& blocks) {
-    return std::any_of(blocks.begin(), blocks.end(), [](const auto& piece) {
-        return std::find(piece.second.begin(), piece.second.end(), false) == piece.second.end();
-    });
+    return std::any_of(blocks.begin(), blocks.end(),
+                       [](const auto& piece) { return !std::ranges::contains(piece.second, false); });
 }
 
 }  // namespace

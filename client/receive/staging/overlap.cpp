@@ -11,7 +11,7 @@ namespace fs = std::filesystem;
 /// Cheap, and true wherever the places can meet: most pairs of thousands of torrents have nothing in common.
 bool may_meet(const ContentPlace& one, const ContentPlace& other) {
     const auto inside = [](const ContentPlace& lower, const ContentPlace& upper) {
-        return lower.folder.native().find(upper.name) != std::string::npos;
+        return lower.folder.native().contains(upper.name);
     };
     return one.name == other.name || inside(one, other) || inside(other, one);
 }

@@ -71,7 +71,7 @@ ImageReference parse_image(const std::string& text) {
         !std::ranges::all_of(split_at(image.repository, '/'), is_repository_component))
         throw Error(ExitCode::kUsage, text, "is not the full name of an image or a model",
                     "write NAME/REPOSITORY:TAG, NAME/REPOSITORY@DIGEST or hf://ORG/REPO");
-    if (image.registry == "docker.io" && image.repository.find('/') == std::string::npos)
+    if (image.registry == "docker.io" && !image.repository.contains('/'))
         image.repository.insert(0, "library/");
     return image;
 }

@@ -50,7 +50,7 @@ Preheated Preheater::finish(const std::string& job, const std::string& reference
         if (progress.at("done") != true) continue;
         const auto error = progress.at("error").get<std::string>();
         if (error.empty()) return require_kept(reference, progress.at("blobs").get<BlobSizes>());
-        const bool lacks_credentials = !options_.send_credentials && error.find(" 401") != std::string::npos;
+        const bool lacks_credentials = !options_.send_credentials && error.contains(" 401");
         throw Error(ExitCode::kFailed, printable(error),
                     lacks_credentials ? "other hosts get your credentials only with --send-credentials" : "");
     }
@@ -74,7 +74,7 @@ MirrorUpstream Preheater::upstream(const std::string& name) const {
         if (one.name == name) return one;
     // A cache below /v2/PATH has other repositories than its server.
     for (const MirrorUpstream& one : mirror_.upstreams)
-        if (server_of(one) == name && one.url.find("/v2/") == std::string::npos) return one;
+        if (server_of(one) == name && !one.url.contains("/v2/")) return one;
     for (const MirrorUpstream& one : mirror_.upstreams)
         if (one.name == "*" && name.find_first_of(".:") != std::string::npos)
             return {name, "https://" + name};

@@ -29,7 +29,7 @@ void DhtRejoin::add_nodes(const lt::add_torrent_params& params) {
 
 void DhtRejoin::add_node(const Node& node) {
     constexpr std::size_t kMaxTorrentNodes = 100;  // a manifest may name any number
-    if (std::ranges::find(nodes_, node) != nodes_.end()) return;
+    if (std::ranges::contains(nodes_, node)) return;
     if (nodes_.size() == bootstrap_nodes_ + kMaxTorrentNodes)
         nodes_.erase(nodes_.begin() + static_cast<std::ptrdiff_t>(bootstrap_nodes_));
     nodes_.push_back(node);

@@ -39,9 +39,9 @@ std::string announce_url(const std::string& tracker, const Announcing& self, con
     return fmt::format(
         "{}{}info_hash={}&peer_id={}&port={}&uploaded={}&downloaded={}&left={}&compact=1&numwant=0"
         "&key={:08X}{}",
-        tracker, tracker.find('?') == std::string::npos ? '?' : '&',
-        percent_encoded(text_of(announce.info_hash)), percent_encoded(self.peer_id), self.port,
-        announce.uploaded, announce.downloaded, announce.left, self.key, word_of(announce.event));
+        tracker, tracker.contains('?') ? '&' : '?', percent_encoded(text_of(announce.info_hash)),
+        percent_encoded(self.peer_id), self.port, announce.uploaded, announce.downloaded, announce.left,
+        self.key, word_of(announce.event));
 }
 
 TrackerAnswer parse_tracker_answer(std::string_view body) {
@@ -67,7 +67,7 @@ std::string scrape_url(const std::string& tracker, const std::vector<InfoHash>& 
     const auto name = tracker.rfind('/') + 1;
     if (tracker.compare(name, kAnnounce.size(), kAnnounce) != 0) return {};
     std::string url = tracker.substr(0, name) + "scrape" + tracker.substr(name + kAnnounce.size());
-    char before = url.find('?') == std::string::npos ? '?' : '&';
+    char before = url.contains('?') ? '&' : '?';
     for (const InfoHash& hash : hashes) {
         url += before + ("info_hash=" + percent_encoded(text_of(hash)));
         before = '&';

@@ -300,7 +300,7 @@ policy::TimePoint TorrentPolicy::idle_since(const lt::address& origin) const {
 
 bool TorrentPolicy::wants_everything() const {
     const auto priorities = torrent_.get_piece_priorities();
-    return std::find(priorities.begin(), priorities.end(), lt::dont_download) == priorities.end();
+    return !std::ranges::contains(priorities, lt::dont_download);
 }
 
 void TorrentPolicy::tell_origins() {

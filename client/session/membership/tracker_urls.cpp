@@ -16,7 +16,7 @@ namespace {
 
 /// Replaces OpenSSL's words for a failed handshake with a tracker of the fleet.
 void explain_tls(std::string& why) {
-    const auto has = [&](const char* words) { return why.find(words) != std::string::npos; };
+    const auto has = [&](const char* words) { return why.contains(words); };
     const fleet_tls::Failure* failure = nullptr;
     if (has("certificate verify failed")) failure = &fleet_tls::kOtherCertificate;
     if (has(kOtherSecretReason)) failure = &fleet_tls::kOtherSecret;

@@ -30,8 +30,7 @@ std::string value_name(const std::string& type) {
     if (const auto choices = choices_of(type); !choices.empty())
         return fmt::format("{}", fmt::join(choices, "|"));
     // CLI11's own names of C++ types, which tell a user nothing more.
-    if (type.find(" in [") != std::string::npos || type == "INT" || type == "UINT" || type == "FLOAT")
-        return "NUMBER";
+    if (type.contains(" in [") || type == "INT" || type == "UINT" || type == "FLOAT") return "NUMBER";
     if (const auto validator = type.find(":NONNEGATIVE"); validator != std::string::npos)
         return value_name(type.substr(0, validator));
     return type;

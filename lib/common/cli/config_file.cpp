@@ -43,7 +43,7 @@ std::vector<std::string> keys_of(const CLI::App& app) {
 
 bool has_key(const CLI::App& app, const std::string& key) {
     const std::vector<std::string> keys = keys_of(app);
-    return std::find(keys.begin(), keys.end(), key) != keys.end();
+    return std::ranges::contains(keys, key);
 }
 
 bool environment_sets(const CLI::Option& option) {

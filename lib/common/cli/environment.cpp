@@ -40,9 +40,9 @@ std::string variable_of(std::string_view program, std::string_view command, cons
     const std::string own = environment_name(program, command, name);
     // These say which fleet and daemon to use, and so also have one variable for all commands.
     constexpr std::string_view kOfAllCommands = " fleet rpc rpc-auth rpc-auth-file rpc-token-file ";
-    if (std::string common = "SHOAL_" + upper(name);
-        kOfAllCommands.find(" " + name + " ") != std::string_view::npos && !is_set(own) &&
-        (is_set(common) || is_set_but_empty(common)))
+    if (std::string common = "SHOAL_" + upper(name); kOfAllCommands.contains(" " + name + " ") &&
+                                                     !is_set(own) &&
+                                                     (is_set(common) || is_set_but_empty(common)))
         return common;
     return is_service_link(own) ? "" : own;
 }
@@ -71,8 +71,7 @@ bool restricts_access(const CLI::Option& option, bool is_service) {
         "token-file"
         " tls-cert tls-key ";
     const std::string name = " " + option.get_single_name() + " ";
-    return kOfAll.find(name) != std::string_view::npos ||
-           (is_service && kOfServices.find(name) != std::string_view::npos);
+    return kOfAll.contains(name) || (is_service && kOfServices.contains(name));
 }
 
 /// Scripts and Kubernetes use the prefix too, so only a name that resembles an option's is refused.

@@ -163,9 +163,8 @@ std::string examples(const CommandDoc& command) {
 }
 
 bool names_option(const std::vector<std::string>& names, const OptionDoc& option) {
-    return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
-        return std::find(option.names.begin(), option.names.end(), name) != option.names.end();
-    });
+    return std::any_of(names.begin(), names.end(),
+                       [&](const std::string& name) { return std::ranges::contains(option.names, name); });
 }
 
 std::string first_long_name(const OptionDoc& option) {
@@ -319,8 +318,7 @@ std::string full_help(const CommandDoc& command) {
                 rows_text(command_rows(command));
     std::vector<std::string> groups;
     for (const OptionDoc& option : command.options)
-        if (std::find(groups.begin(), groups.end(), option.group) == groups.end())
-            groups.push_back(option.group);
+        if (!std::ranges::contains(groups, option.group)) groups.push_back(option.group);
     std::stable_partition(groups.begin(), groups.end(),
                           [](const std::string& group) { return group.empty(); });
     for (const std::string& group : groups) {

@@ -61,8 +61,7 @@ void add_options(std::string& page, const CommandDoc& command) {
     for (const OptionDoc& option : command.positionals) add_option(page, option);
     std::vector<std::string> groups;
     for (const OptionDoc& option : command.options) {
-        if (std::find(groups.begin(), groups.end(), option.group) == groups.end())
-            groups.push_back(option.group);
+        if (!std::ranges::contains(groups, option.group)) groups.push_back(option.group);
     }
     std::stable_partition(groups.begin(), groups.end(),
                           [](const std::string& group) { return group.empty(); });

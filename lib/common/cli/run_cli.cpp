@@ -208,8 +208,7 @@ void hide_secrets(int argc, char** argv) {
     for (int i = 1; i < argc; ++i) {
         const std::string_view word = argv[i];
         const std::string_view option = word.substr(0, word.find('='));
-        const bool names_one =
-            std::find(kSecretOptions.begin(), kSecretOptions.end(), option) != kSecretOptions.end();
+        const bool names_one = std::ranges::contains(kSecretOptions, option);
         const std::size_t value = is_secret   ? 0
                                   : names_one ? std::min(option.size() + 1, word.size())
                                               : word.size();

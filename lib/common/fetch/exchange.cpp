@@ -187,8 +187,7 @@ int Exchange::watch_handshake(CURL*, curl_infotype type, char* data, std::size_t
     const std::string_view received(data, size);
     const fleet_tls::Failure*& failure = static_cast<Exchange*>(self)->handshake_failure_;
     if (received.starts_with("HTTP/")) failure = &fleet_tls::kPlainHttp;
-    if (received.find(fleet_tls::kTrackerSubject) != std::string_view::npos)
-        failure = &fleet_tls::kOtherSecret;
+    if (received.contains(fleet_tls::kTrackerSubject)) failure = &fleet_tls::kOtherSecret;
     return 0;
 }
 

@@ -67,8 +67,7 @@ std::optional<std::string> proxy_setting(Route route, const std::string& url) {
     std::string own = own_proxy();
     if (route == Route::kTrackerApi || !own.empty()) return own;
     const auto parsed = parse_url(url);
-    if (parsed ? parsed->has_credentials && parsed->scheme != "https" : url.find('@') != std::string::npos)
-        return "";
+    if (parsed ? parsed->has_credentials && parsed->scheme != "https" : url.contains('@')) return "";
     return std::nullopt;
 }
 

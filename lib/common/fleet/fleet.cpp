@@ -102,7 +102,7 @@ std::string Fleet::mark() const {
 bool Fleet::has_mark(std::string_view mark) const {
     const std::string own = this->mark();
     for (std::size_t at = 0; at < own.size(); at += kKeyLength)
-        if (mark.find(own.substr(at, kKeyLength)) != std::string_view::npos) return true;
+        if (mark.contains(own.substr(at, kKeyLength))) return true;
     return false;
 }
 

@@ -28,8 +28,7 @@ constexpr std::size_t kPublicKeyLength = 56;
 
 bool is_alphanumeric_or(std::string_view text, std::string_view others) {
     return std::ranges::all_of(text, [others](char c) {
-        return (c >= '0' && c <= '9') || (lower_case(c) >= 'a' && lower_case(c) <= 'z') ||
-               others.find(c) != std::string_view::npos;
+        return (c >= '0' && c <= '9') || (lower_case(c) >= 'a' && lower_case(c) <= 'z') || others.contains(c);
     });
 }
 

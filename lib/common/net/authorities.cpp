@@ -27,7 +27,7 @@ bool is_same_place(const std::filesystem::path& one, const std::filesystem::path
 std::string read_certificates(const std::filesystem::path& file) {
     // The prefix keeps "-" from meaning standard input.
     std::string text = read_file(file == "-" ? "./-" : file, kMaxAuthorityBytes);
-    if (text.find("CERTIFICATE-----") == std::string::npos)
+    if (!text.contains("CERTIFICATE-----"))
         throw Error(ExitCode::kUsage, file.string(), "contains no PEM certificate");
     return text + "\n";
 }
@@ -57,7 +57,7 @@ void Authorities::add_file(const std::string& setting, const std::string& file) 
         const std::string added = read_certificates(file);
         if (std::error_code missing; certificates_.empty() && std::filesystem::exists(system_file_, missing))
             certificates_ = read_file(system_file_, kMaxAuthorityBytes) + "\n";
-        if (certificates_.find(added) == std::string::npos) certificates_ += added;
+        if (!certificates_.contains(added)) certificates_ += added;
     } catch (const Error& failure) {
         problems_ += fmt::format("; {} was ignored ({})", setting, failure.what());
     }
@@ -72,8 +72,7 @@ void Authorities::add_directories(const std::string& list) {
 }
 
 std::string Authorities::advice(std::string_view refusal) const {
-    if (refusal.find("certificate has expired") != std::string_view::npos ||
-        refusal.find("certificate is not yet valid") != std::string_view::npos)
+    if (refusal.contains("certificate has expired") || refusal.contains("certificate is not yet valid"))
         return fmt::format("this machine's clock says {:%F %R} UTC: correct it, or renew the certificate",
                            fmt::gmtime(std::time(nullptr)));
     return fmt::format(

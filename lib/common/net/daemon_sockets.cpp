@@ -41,9 +41,7 @@ std::vector<DaemonSocket> find_daemon_sockets() {
     for (std::string line; std::getline(table, line);) {
         const std::string name = line.substr(line.rfind(' ') + 1);
         const bool is_default = name.starts_with(kDefaultSocketPrefix);
-        if ((!is_default && !name.starts_with(kExtraSocketPrefix)) ||
-            line.find(kListens) == std::string::npos)
-            continue;
+        if ((!is_default && !name.starts_with(kExtraSocketPrefix)) || !line.contains(kListens)) continue;
         if (const auto user = user_of_listener(name)) sockets.push_back({name, *user, is_default});
     }
     std::ranges::sort(

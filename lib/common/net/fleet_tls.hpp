@@ -16,7 +16,7 @@ inline std::string over_tls(std::string_view url) {
     const auto parts = split_url(url);
     if (!parts || parts->scheme != "http") return std::string(url);
     const std::string_view host = parts->authority;
-    const bool has_port = !host.ends_with(']') && host.find(':') != std::string_view::npos;
+    const bool has_port = !host.ends_with(']') && host.contains(':');
     return "https://" + std::string(host) + (has_port ? "" : ":80") + std::string(parts->target);
 }
 

@@ -31,7 +31,7 @@ void require_few_hosts(std::size_t count) {
 
 /// In a URL or the path of a socket, commas and brackets are ordinary characters.
 bool has_path(std::string_view text) {
-    return text.find('/') != std::string_view::npos;
+    return text.contains('/');
 }
 
 /// "08-10,3" becomes 08, 09, 10 and 3.
@@ -195,7 +195,7 @@ class HostFile {
     }
 
     static void assign(Entry& entry, std::string_view text, const TextLine& line) {
-        if (text.find('=') == std::string_view::npos) throw bad_line(line, "KEY=VALUE was expected");
+        if (!text.contains('=')) throw bad_line(line, "KEY=VALUE was expected");
         const std::string key(trimmed(take_until(text, '=')));
         entry.variables[key] = trimmed(text);
     }

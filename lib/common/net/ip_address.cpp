@@ -69,7 +69,7 @@ std::optional<Endpoint> Endpoint::parse(std::string_view text) {
     if (bracketed) host = host.substr(1, host.size() - 2);
     const auto address = IpAddress::parse(host);
     // "::1:80" is ambiguous: IPv6 needs its brackets.
-    if (!address || bracketed != (host.find(':') != std::string_view::npos)) return std::nullopt;
+    if (!address || bracketed != host.contains(':')) return std::nullopt;
     return Endpoint{*address, *port};
 }
 

@@ -10,8 +10,7 @@ namespace shoal {
 std::optional<Url> parse_url(std::string_view text) {
     // libcurl would take the "a" of "http:///a" or "http:/a" for a host, and stop reading at a null byte.
     const auto written = split_url(text);
-    if (!written || written->authority.empty() || text.find('\0') != std::string_view::npos)
-        return std::nullopt;
+    if (!written || written->authority.empty() || text.contains('\0')) return std::nullopt;
     constexpr unsigned kFlags = CURLU_NON_SUPPORT_SCHEME | CURLU_PATH_AS_IS | CURLU_ALLOW_SPACE;
     const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(libcurl().url(), libcurl().url_cleanup);
     if (!parsed ||

@@ -27,7 +27,7 @@ namespace {
 namespace fs = std::filesystem;
 
 bool has_type(const struct statfs& system, std::initializer_list<std::uint32_t> types) {
-    return std::ranges::find(types, static_cast<std::uint32_t>(system.f_type)) != types.end();
+    return std::ranges::contains(types, static_cast<std::uint32_t>(system.f_type));
 }
 
 /// Lists `root` and the files and directories below it, unless they are too many to flush one by one.

@@ -39,7 +39,7 @@ std::string_view without_byte_order_mark(std::string_view bytes) {
 std::string decode_text(std::string_view bytes, std::string_view source) {
     const std::string converted = is_utf16(bytes) ? utf8_of_utf16(bytes, source) : std::string();
     if (is_utf16(bytes)) bytes = converted;
-    if (bytes.find('\0') != std::string_view::npos)
+    if (bytes.contains('\0'))
         throw Error(
             ExitCode::kUsage, source,
             "the file contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte order mark",

@@ -18,7 +18,7 @@ std::optional<std::string> decode_base64(std::string_view text) {
     // OpenSSL needs whole groups without white space, and accepts '=' anywhere and '-' at the end.
     std::string digits(text);
     for (const char blank : {'\n', '\r', ' ', '\t'})
-        if (digits.find(blank) != std::string::npos) std::erase(digits, blank);
+        if (digits.contains(blank)) std::erase(digits, blank);
     const std::size_t count = digits.find_last_not_of('=') + 1;
     const std::size_t missing = (4 - count % 4) % 4;
     // One digit left over holds no byte; padding may be missing but not wrong.

@@ -11,7 +11,7 @@ std::string percent_encoded(std::string_view text, std::string_view kept) {
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
     std::string out;
     for (const char c : text) {
-        if (kUnreserved.find(c) != std::string_view::npos || kept.find(c) != std::string_view::npos)
+        if (kUnreserved.contains(c) || kept.contains(c))
             out += c;
         else
             out += fmt::format("%{:02X}", static_cast<unsigned char>(c));

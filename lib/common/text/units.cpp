@@ -76,7 +76,7 @@ std::optional<double> time_factor(const std::string& unit) {
          {" h hr hrs hour hours ", 3'600'000},
          {" d day days ", 86'400'000}}};
     for (const auto& [names, factor] : kUnits) {
-        if (names.find(" " + unit + " ") != std::string_view::npos) return factor;
+        if (names.contains(" " + unit + " ")) return factor;
     }
     return std::nullopt;
 }

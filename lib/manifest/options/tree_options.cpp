@@ -20,7 +20,7 @@ std::vector<std::string> read_list(const std::string& file, const std::filesyste
     constexpr std::size_t kMaxBytes = 256u << 20;
     const std::string text = read_file(file, kMaxBytes);
     std::vector<std::string> paths;
-    if (is_utf16(text) || text.find('\0') == std::string::npos) {
+    if (is_utf16(text) || !text.contains('\0')) {
         for_each_line(decode_text(text, file), [&](const TextLine& line) {
             if (const std::string_view path = listed_path(line, content); !path.empty())
                 paths.emplace_back(path);

@@ -21,7 +21,7 @@ struct Release {
     bool served = true;
 };
 
-/// Carries out the actions of daemon::next_action() at once.
+/// Carries out the actions of daemon::plan() at once.
 struct Host {
     daemon::FollowRecord record;
     std::optional<channel::Head> head;
@@ -35,7 +35,7 @@ struct Host {
         if (down) return;
         record.given_up = assignment().still_rejects(next) ? next.sequence : 0;
         head = next;
-        while (perform(next_action(assignment(), {current()}, false), releases)) {
+        while (perform(plan(assignment(), {.current = current()}).action, releases)) {
         }
     }
 

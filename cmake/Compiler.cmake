@@ -1,0 +1,15 @@
+# Checks the versions of the compiler and its standard library.
+set(advice "docs/install.md says where to get it. The release archive needs no build and runs on any Linux.")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "GCC: found ${CMAKE_CXX_COMPILER_VERSION}, needs 16 or later\n${advice}")
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22)
+    message(FATAL_ERROR "clang: found ${CMAKE_CXX_COMPILER_VERSION}, needs 22 or later\n${advice}")
+  endif()
+  # By itself, clang finds only a libstdc++ below /usr, which may be older than that of the g++ in PATH.
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  file(REAL_PATH "${libgcc}" libgcc)
+  cmake_path(GET libgcc PARENT_PATH gcc_directory)
+  add_compile_options("--gcc-install-dir=${gcc_directory}")
+  add_link_options("--gcc-install-dir=${gcc_directory}")
+endif()

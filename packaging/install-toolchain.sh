@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Installs GCC 16 and CMake 4.4 from conda-forge, for a system whose own are older. Needs root and micromamba.
+#   packaging/install-toolchain.sh [ROOT]      ROOT: the directory of another system
+# They go to /opt/shoal-toolchain, with commands in /usr/local/bin. Programs are still built against the system's libraries,
+# but every program of the system then loads the newer libstdc++.
+set -euo pipefail
+case ${1:-} in -h | --help) sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;; esac
+command -v micromamba >/dev/null || { echo "$0: micromamba is not in PATH" >&2; exit 1; }
+root=$(realpath -e "${1:-/}")
+prefix=/opt/shoal-toolchain
+machine=$(uname -m)
+
+install() {
+    rm -rf "${root:?}$prefix/$1"
+    micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$root$prefix/$1" --relocate-prefix "$prefix/$1" "${@:2}"
+}
+# Separately, so that the loader does not find CMake's own OpenSSL and libcurl beside libstdc++.
+install cmake cmake=4.4
+install gcc "gxx_impl_linux-${machine/x86_64/64}=16"
+# The compiler must see the system's C library, and not this one.
+rm -rf "$root$prefix"/gcc/*/sysroot
+
+ln -sf "$prefix"/cmake/bin/{cmake,ctest} "$root/usr/local/bin/"
+for name in cc c++ gcc g++; do
+    rm -f "$root/usr/local/bin/$name"
+    printf '#!/bin/sh\nexec %s --sysroot=/ -B/usr/lib/%s -idirafter /usr/include/%s "$@"\n' \
+        "$prefix/gcc/bin/$machine-conda-linux-gnu-$name" "$machine"-linux-gnu{,} >"$root/usr/local/bin/$name"
+    chmod +x "$root/usr/local/bin/$name"
+done
+echo "$prefix/gcc/lib" >"$root/etc/ld.so.conf.d/00-shoal-toolchain.conf"
+ldconfig -r "$root"
