@@ -38,7 +38,7 @@ bool needs_repair(const LocalRelease& release, const Observed& observed) {
 void update_interim(Assignment& assignment, const Activity& activity) {
     const FollowRecord& record = assignment.record;
     PlanState& state = assignment.state;
-    if (abandons_interim(state, activity)) {
+    if (abandons_interim(assignment, activity)) {
         state.skipped = state.skipped || activity.advances;
         state.interim.reset();
     } else if (record.told == state.interim && record.told_ended) {
@@ -170,19 +170,22 @@ bool Assignment::has_two_downloads() const {
 }
 
 bool Observed::is_damaged(const LocalRelease& release) const {
-    return std::ranges::count(damaged, release.name) > 0;
+    return std::ranges::contains(damaged, release.name);
 }
 
 bool Observed::keeps_changing() const {
     return current != nullptr && !may_repair_current && (current_differs || is_damaged(*current));
 }
 
-bool abandons_interim(const PlanState& state, const Activity& activity) {
+bool abandons_interim(const Assignment& assignment, const Activity& activity) {
+    const PlanState& state = assignment.state;
+    if (!state.interim || activity.action.kind != Kind::kDownload ||
+        activity.action.release.digest != state.interim->digest)
+        return false;
+    if (assignment.gave_up()) return activity.is_stalled;  // no newer release waits
     // A correction should not wait long for the release that it replaces. Skipping only once still ensures
     // progress.
-    return state.interim && activity.action.kind == Kind::kDownload &&
-           activity.action.release.digest == state.interim->digest &&
-           (!activity.advances || (activity.is_far_from_done && !state.skipped));
+    return !activity.advances || (activity.is_far_from_done && !state.skipped);
 }
 
 Plan plan(Assignment assignment, const Observed& observed) {
@@ -192,6 +195,10 @@ Plan plan(Assignment assignment, const Observed& observed) {
     if (runs_hooks(running) && running.release == assignment.goal()) return {running, assignment.state};
     if (observed.activity.is_stalled && !assignment.state.interim) avoid_stall(assignment, observed);
     Plan next{next_action(assignment, observed), assignment.state};
+    // During its repair, the last healthy release would otherwise give way to an older one.
+    if (next.action.kind == Kind::kRepair && assignment.gave_up() &&
+        next.action.release == assignment.goal() && next.action.release != assignment.due())
+        next.state.interim = next.action.release;
     const LocalRelease* const last = last_used(record);
     if (observed.current == nullptr && !observed.obstructed && !runs_hooks(next.action) && last != nullptr &&
         last->complete && !observed.is_damaged(*last))

@@ -15,7 +15,8 @@ namespace shoal::daemon {
 
 /// What a follower remembers between its decisions. A restart forgets it.
 struct PlanState {
-    /// Is used before the head's release: a superseded one whose download has begun, or a substitute.
+    /// Is used before the head's release: a superseded one whose download has begun, a substitute, or the
+    /// last healthy one during its repair.
     std::optional<channel::ReleaseName> interim{};
     std::optional<channel::ReleaseName> checked{};  ///< has passed --check, and is not current yet
     bool previous_rejected = false;  ///< the release before a rejected one has failed its check too
@@ -106,7 +107,7 @@ struct Plan {
 Plan plan(Assignment assignment, const Observed& observed);
 
 /// Whether plan() would give up the download of the interim release.
-bool abandons_interim(const PlanState& state, const Activity& activity);
+bool abandons_interim(const Assignment& assignment, const Activity& activity);
 
 // These record an event in `record`, which is that of the assignment, and return the next state.
 

@@ -303,7 +303,7 @@ void Follower::compare_with(std::string_view package, std::string_view source) {
 void Follower::look() {
     guarded([&] {
         poll_download();
-        if (abandons_interim(state_, activity())) reconcile();
+        if (abandons_interim(assignment(), activity())) reconcile();
     });
 }
 
