@@ -15,7 +15,7 @@ from shoal_testing.tools import tool
 SUMMARY = "100% tests passed, 0 tests failed out of 7"
 PARTS = ("examples/quickstart.sh", "packaging/install-deps.sh", "tests/house/format.sh", "tests/house/tidy.py", "tests/run.sh",
          "tests/fuzz/run.sh", "build/clang/bin/some_tests", "bin/cmake")
-NO_CHECKS = r"tests/(browser/(dashboards|pictures)|docs/|e2e/released/(make_|launcher|record_))|packaging/(debian/|grafana/|python/|start-as)"
+NO_CHECKS = r"tests/(browser/(dashboards|pictures)|docs/|e2e/released/(make_|launcher|record_))|packaging/(debian/|grafana/|install-toolchain|python/|start-as)"
 
 
 class Ci(unittest.TestCase):

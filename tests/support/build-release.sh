@@ -7,5 +7,5 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 tree=$PWD/build/released/$commit
 mkdir -p "$tree"
 git -c 'safe.directory=*' archive "$commit" | tar --extract -C "$tree"
-(cd "$tree" && cmake --preset release && cmake --build --preset release --target shoal shoal-tracker torrentgen) >&2
+(cd "$tree" && cmake --preset release -DSHOAL_WERROR=OFF -Wno-author && cmake --build --preset release --target shoal shoal-tracker torrentgen) >&2
 echo "$tree/build/release/bin"

@@ -13,7 +13,10 @@
 #undef __GNUC__
 #include <libtorrent/aux_/aligned_storage.hpp>
 #pragma pop_macro("__GNUC__")
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wdeprecated-declarations"
 static_assert(alignof(libtorrent::aux::aligned_storage<32>::type) == alignof(std::max_align_t));
+#pragma clang diagnostic pop
 #endif
 
 #include <libtorrent/config.hpp>

@@ -78,7 +78,7 @@ class ForceSpace(ClientTest):
         self.wait_for_daemon()
         self.run_program("shoal", "pause", "model", *self.rpc)
         (self.model / "shard0").write_text("mine")
-        self.assertIn("has changed", self.run_program("shoal", "remove", "model", "--delete-content", *self.rpc).stdout)
+        self.assertIn("has changed", self.run_program("shoal", "remove", "model", "--delete-content", *self.rpc).stderr)
         self.assertEqual((self.model / "shard0").read_text(), "mine")
 
     def edit_during(self, command):

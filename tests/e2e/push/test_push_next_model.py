@@ -1,6 +1,5 @@
 """A host's older version delays a push only if it has much of the new data."""
 
-import os
 import random
 import re
 import time
@@ -111,9 +110,11 @@ class NextModel(LauncherCase):
         seed = [program("shoal"), "seed", manifest, self.source, "--listen", "127.0.0.1:7001"]
         self.enterContext(Background(seed, self.folder / "seed.log", self.origin))
         get = [program("shoal"), "get", manifest, "-o", self.out("a"), "--force", "--peer", "127.0.0.1:7001", "--seed-for", "0s"]
+        inode = (self.model / "weights.bin").stat().st_ino
         run([*traced(log, "copy_file_range"), *get], self.origin).check_returncode()
         self.assertEqual(tree(self.model), tree(self.source))
-        self.assertEqual({os.path.basename(path) for path in re.findall(r"/out/model/(\S+\.bin)>", log.read_text())}, {"weights.bin"})
+        self.assertEqual(re.findall(r"/out/model/(\S+\.bin)>", log.read_text()), [], "these were copied")
+        self.assertEqual((self.model / "weights.bin").stat().st_ino, inode)
 
 
 class NextRemoteModel(RemoteCase):

@@ -150,7 +150,9 @@ class Faults:
         self._transfers.check_missing()
         for directory in (RELEASES, DOWNLOADS):
             run([tool("umount"), "-nl", directory], machine.host, check=True)
-            run([tool("nsenter"), "--mount", f"--target={machine.server_pid()}", tool("umount"), "-nlc", directory], check=True)
+            # umount(8) needs /proc/mounts, which the daemon's sandbox hides.
+            detach = f"import ctypes; assert ctypes.CDLL(None).umount2(b'{directory}', 2) == 0"
+            run([tool("nsenter"), "--mount", f"--target={machine.server_pid()}", sys.executable, "-c", detach], check=True)
         machine.is_mounted = True
         machine.lose_files()
         self._transfers.note_missing(machine)
