@@ -14,11 +14,11 @@ install() {
     rm -rf "${root:?}$prefix/$1"
     micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$root$prefix/$1" --relocate-prefix "$prefix/$1" "${@:2}"
 }
-# Separately, so that the loader does not find CMake's own OpenSSL and libcurl beside libstdc++.
 install cmake cmake=4.4
 install gcc "gxx_impl_linux-${machine/x86_64/64}=16"
-# The compiler must see the system's C library, and not this one.
+# The compiler must see the system's C library, and programs must not look for libraries beside the compiler.
 rm -rf "$root$prefix"/gcc/*/sysroot
+sed -i "s|-rpath [^ }]*||" "$root$prefix"/gcc/lib/gcc/*/*/specs
 
 ln -sf "$prefix"/cmake/bin/{cmake,ctest} "$root/usr/local/bin/"
 for name in cc c++ gcc g++; do
@@ -27,5 +27,8 @@ for name in cc c++ gcc g++; do
         "$prefix/gcc/bin/$machine-conda-linux-gnu-$name" "$machine"-linux-gnu{,} >"$root/usr/local/bin/$name"
     chmod +x "$root/usr/local/bin/$name"
 done
-echo "$prefix/gcc/lib" >"$root/etc/ld.so.conf.d/00-shoal-toolchain.conf"
+# The loader gets only GCC's own libraries, and not those that the compiler runs with, such as zlib.
+mkdir -p "$root$prefix/runtime"
+cp -a --remove-destination "$root$prefix"/gcc/lib/lib{stdc++,gcc_s,atomic,asan,tsan,ubsan}.so.* "$root$prefix/runtime/"
+echo "$prefix/runtime" >"$root/etc/ld.so.conf.d/00-shoal-toolchain.conf"
 ldconfig -r "$root"
