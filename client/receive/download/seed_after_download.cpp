@@ -72,13 +72,13 @@ void SeedAfterDownload::verify(const std::string& sign) {
     swarm_.pause(torrent_);
     const std::filesystem::path path = claim_.destination().path();
     const manifest::Manifest wanted = claim_.destination().wanted(claim_.content().manifest);
+    watch_.emplace(wanted, path);  // first, so that it notices a write during the check
     const std::string differs = difference(claim_.content().source.manifest, wanted, path,
                                            manifest::Match::kBytes, claim_.checking());
     if (!differs.empty())
         throw Error(ExitCode::kMismatch, path.string(),
                     fmt::format("changed while it was being seeded: {}, {}", sign, differs),
                     "create a new torrent, or restore the original content");
-    watch_.emplace(wanted, path);
     swarm_.retry(torrent_);
 }
 
