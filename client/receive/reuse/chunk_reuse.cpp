@@ -76,7 +76,7 @@ OlderChunks older_version(const fs::path& from, const KnownContent& known, const
             index && index->sizes == sizes && std::ranges::all_of(index->chunks, &Chunk::has_id))
             return {ChunkLayout(manifest, manifest, from).content(), std::move(index->chunks)};
     }
-    OlderChunks older{older_content(from, known.older_files), {}};
+    OlderChunks older{older_content(from, known.older_files, known.kept_files), {}};
     const auto report = [&](std::uint64_t done) { return progress({done, older.content.size()}); };
     if (!may_have_chunks(older.content, missing, sizes, report)) return older;
     std::unordered_set<std::uint64_t> lengths;
@@ -154,14 +154,16 @@ bool has_whole_piece(const HeldBlocks& blocks) {
 
 }  // namespace
 
-hashing::Content older_content(const fs::path& from, const std::optional<std::vector<std::string>>& only) {
+hashing::Content older_content(const fs::path& from, const std::optional<std::vector<std::string>>& only,
+                               const manifest::PathSet& except) {
     manifest::WalkOptions all;
     all.filter.hidden = true;
     if (std::error_code missing; fs::is_directory(from, missing)) all.only = only;
     std::vector<hashing::ContentFile> files;
     try {
         for (const manifest::WalkedFile& file : manifest::walk_content(from, all).files)
-            files.push_back({file.on_disk, file.size, false});
+            if (!except.contains(std::string_view(file.on_disk)))
+                files.push_back({file.on_disk, file.size, false});
     } catch (const Error&) {
         files.clear();  // it cannot be read, or was never a torrent's: it helps nobody
     }

@@ -33,11 +33,15 @@ struct KnownContent {
     std::optional<std::vector<std::string>> older_files = std::nullopt;
     bool has_partial = false;  ///< the new files may hold chunks that an abandoned download received
     StampsByPath stamps{};     ///< of the new files
+    /// Older files that the new version has unchanged, by their paths on disk. They are not read for chunks.
+    manifest::PathSet kept_files{};
 };
 
 /// Returns the files of an older version, or `only` those, in the order in which a manifest has them.
+/// @param except  paths on disk
 hashing::Content older_content(const std::filesystem::path& from,
-                               const std::optional<std::vector<std::string>>& only);
+                               const std::optional<std::vector<std::string>>& only,
+                               const manifest::PathSet& except = {});
 
 /// What a machine with the older version fetches of this one, in bytes; blocks that are new only in part add
 /// a little. Nothing where the chunk indexes of the two do not tell.

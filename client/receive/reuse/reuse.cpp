@@ -138,8 +138,12 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
         copy_content(worth_copying(manifest_bytes, shared, from, progress), from, to, progress);
     }
     const bool described = shared.earlier_is_intact && from == older.release.root;
-    const KnownContent known{shared.pieces, described ? older.release.manifest : "", older.files, has_partial,
-                             stamps_below(wanted, to, path_set(shared.linked))};
+    const KnownContent known{shared.pieces,
+                             described ? older.release.manifest : "",
+                             older.files,
+                             has_partial,
+                             stamps_below(wanted, to, path_set(shared.linked)),
+                             {shared.sources.begin(), shared.sources.end()}};
     return {reuse_chunks(manifest_bytes, shared.rest, from, to, progress, known), shared.linked};
 }
 

@@ -180,6 +180,8 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
         const PlacedFile& file = pairs.files[i];
         if (!pairs.same[i] || !shared.pieces[file.first_piece] || !shared.pieces[file.end_piece - 1])
             shared.rest.files.push_back(file.entry);
+        else
+            shared.sources.push_back(std::move(pairs.older[*pairs.same[i]].on_disk));
     }
     return shared;
 }

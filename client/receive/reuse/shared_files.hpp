@@ -27,6 +27,7 @@ struct SharedFiles {
     std::vector<bool> pieces{};         ///< those that are complete
     std::vector<StampedFile> linked{};  ///< hard links to files of the earlier release
     bool earlier_is_intact = false;
+    std::vector<std::string> sources{};  ///< the earlier files, on disk, that the new version has entirely
 };
 
 /// Puts the unchanged files of a verified release below `to`, as reflinks, hard links or copies, without

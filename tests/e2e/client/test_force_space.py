@@ -2,12 +2,13 @@
 
 import json
 import os
+import re
 import shutil
 
 from client_support import MIB, ClientTest, random_file, tree
 from shoal_testing.processes import run, wait_until
 from shoal_testing.programs import Tracker
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, tool, traced
 
 
 class ForceSpace(ClientTest):
@@ -50,6 +51,17 @@ class ForceSpace(ClientTest):
 
     def test_get_of_some_files(self):
         self.run_program("shoal", *self.force(self.seed(self.torrent, self.source)[1], "--files", "shard[1-5]"))
+        self.assert_updated()
+
+    def test_unchanged_files_are_not_searched_for_chunks(self):
+        (self.source / "shard5").write_bytes(b"shifted" + (self.model / "shard5").read_bytes()[:-7])
+        shutil.copy(self.source / "shard3", self.model)
+        self.torrent = self.make_torrent(self.source, "--piece-size", "64KiB", "--chunk-index", name="indexed.torrent")
+        log = self.downloads.parent / "trace"
+        get = [program("shoal"), *self.force(self.seed(self.torrent, self.source)[1])]
+        done = run([*traced(log, "read,pread64,preadv"), "--successful-only", *get], check=True)
+        self.assertLess(next(event["downloaded"] for event in map(json.loads, done.stdout.splitlines()) if event["event"] == "done"), MIB // 2)
+        self.assertEqual(sum(map(int, re.findall(r"/shard0>.* = (\d+)$", log.read_text(), re.M))) // MIB, 1, "it is read only to verify it")
         self.assert_updated()
 
     def test_an_interrupted_get_resumes(self):
