@@ -49,6 +49,7 @@ GSSAPIAuthentication no
 UpdateHostKeys no
 """
 
+_OPENSSL_CONF = f"OPENSSL_CONF={os.environ['OPENSSL_CONF']}" if "OPENSSL_CONF" in os.environ else ""
 _SSHD_CONFIG = f"""
 HostKey {HOME}/.ssh/host_key
 AuthorizedKeysFile .ssh/id_ed25519.pub
@@ -56,7 +57,7 @@ AuthenticationMethods publickey
 StrictModes no
 PidFile none
 MaxStartups 1000
-SetEnv PATH={PATH} TMPDIR={TMPDIR}
+SetEnv PATH={PATH} TMPDIR={TMPDIR} {_OPENSSL_CONF}
 Subsystem sftp internal-sftp
 """
 
