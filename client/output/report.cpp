@@ -309,7 +309,7 @@ void Report::hosts_reported(const ContentFacts& content, const std::string& name
                             const std::vector<std::pair<std::string, std::size_t>>& counts,
                             const std::vector<std::string>& skipped) {
     if (!json_) return tell(text);
-    Json object = event(name.c_str(), content, {{"channel", channel}, {"release", release}});
+    Json object = event(name, content, {{"channel", channel}, {"release", release}});
     for (const auto& [key, count] : counts) object[key] = count;
     if (!skipped.empty()) object["skipped_hosts"] = skipped;
     print(object);

@@ -6,6 +6,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <climits>
@@ -54,10 +55,9 @@ int main(int argc, char** argv) {
         loader.data(), "--inhibit-cache", "--library-path", "$ORIGIN/..:$ORIGIN/../curl",
         "--argv0",     argv[0],           program.data()};
     const auto count = static_cast<std::size_t>(argc);
-    auto* const arguments = static_cast<char**>(std::calloc(first.size() + count, sizeof(char*)));
+    auto* const arguments = static_cast<const char**>(std::calloc(first.size() + count, sizeof(char*)));
     if (arguments == nullptr) return fail(name, program.data());
-    std::memcpy(arguments, first.data(), sizeof(first));
-    std::memcpy(arguments + first.size(), argv + 1, count * sizeof(char*));  // with the final null pointer
-    ::execv(loader.data(), arguments);
+    std::copy_n(argv + 1, count, std::ranges::copy(first, arguments).out);  // with the final null pointer
+    ::execv(loader.data(), const_cast<char* const*>(arguments));
     return fail(name, loader.data());
 }

@@ -35,7 +35,7 @@ ReleaseContent::~ReleaseContent() {
     if (!daemon_) return;
     try {
         daemon_->forget();
-    } catch (const Error& failure) {
+    } catch (const std::exception& failure) {
         warn_(fmt::format("{}: the daemon still serves the unpublished content", failure.what()));
     }
 }
