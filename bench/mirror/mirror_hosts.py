@@ -68,7 +68,8 @@ class Site:
         wait_until((self.folder / "nginx.pid").exists, "nginx listens")
 
     def _options(self, host: Host, name: str) -> dict[str, Any]:
-        environment = {"PATH": os.environ["PATH"], "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
+        inherited = {variable: os.environ[variable] for variable in ("PATH", "OPENSSL_CONF") if variable in os.environ}
+        environment = {**inherited, "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
         return {"log": self.folder / f"{name}{host.number}.log", "host": host, "cwd": self.folder, "env": environment}
 
 
