@@ -7,5 +7,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 tree=$PWD/build/released/$commit
 mkdir -p "$tree"
 git -c 'safe.directory=*' archive "$commit" | tar --extract -C "$tree"
-(cd "$tree" && cmake --preset release -DSHOAL_WERROR=OFF -Wno-author && cmake --build --preset release --target shoal shoal-tracker torrentgen) >&2
+# Debian's compiler built that release, whose programs must also run in systems that have only Debian's libstdc++.
+(cd "$tree" && cmake --preset release -DCMAKE_CXX_COMPILER=/usr/bin/g++ -Wno-author && cmake --build --preset release --target shoal shoal-tracker torrentgen) >&2
 echo "$tree/build/release/bin"
