@@ -69,7 +69,7 @@ class Site:
 
     def _options(self, host: Host, name: str) -> dict[str, Any]:
         inherited = {variable: os.environ[variable] for variable in ("PATH", "OPENSSL_CONF") if variable in os.environ}
-        environment = {**inherited, "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
+        environment: dict[str, object] = {**inherited, "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
         return {"log": self.folder / f"{name}{host.number}.log", "host": host, "cwd": self.folder, "env": environment}
 
 
