@@ -1,4 +1,5 @@
 add_library(shoal_content STATIC
+  background_check.cpp
   content_watch.cpp
   existing_content.cpp
   file_copy.cpp

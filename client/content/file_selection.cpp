@@ -36,6 +36,7 @@ std::string what_is_there(const manifest::Manifest& manifest) {
 struct PieceSpan {
     std::uint64_t begin = 0;
     std::uint64_t end = 0;
+    std::uint64_t offset = 0;  ///< of its first byte in the torrent
 };
 
 std::vector<PieceSpan> pieces_of_files(const manifest::Manifest& manifest) {
@@ -46,7 +47,7 @@ std::vector<PieceSpan> pieces_of_files(const manifest::Manifest& manifest) {
     for (const manifest::FileEntry& file : manifest.files) {
         if (files_start_pieces) offset = (offset + size - 1) / size * size;
         spans.emplace_back();
-        if (file.size > 0) spans.back() = {offset / size, (offset + file.size + size - 1) / size};
+        if (file.size > 0) spans.back() = {offset / size, (offset + file.size + size - 1) / size, offset};
         offset += file.size;
     }
     return spans;
@@ -84,15 +85,38 @@ std::vector<bool> whole_files(const manifest::Manifest& manifest, const std::vec
     return whole;
 }
 
-std::uint32_t count_pieces(const manifest::Manifest& manifest, const std::vector<std::int8_t>& choices) {
-    if (choices.empty()) return manifest.piece_count;
+std::vector<std::uint64_t> verified_bytes(const manifest::Manifest& manifest, const std::vector<bool>& have) {
+    const std::vector<PieceSpan> spans = pieces_of_files(manifest);
+    std::vector<std::uint64_t> bytes;
+    for (std::size_t i = 0; i < spans.size(); ++i) {
+        if (manifest.files[i].pad) continue;
+        const std::uint64_t start = spans[i].offset;
+        const std::uint64_t end = start + manifest.files[i].size;
+        std::uint64_t& sum = bytes.emplace_back();
+        for (std::uint64_t piece = spans[i].begin; piece < spans[i].end && piece < have.size(); ++piece)
+            if (have[piece])
+                sum += std::min(end, (piece + 1) * manifest.piece_size) -
+                       std::max(start, piece * manifest.piece_size);
+    }
+    return bytes;
+}
+
+std::vector<bool> pieces_of(const manifest::Manifest& manifest,
+                            const std::function<bool(std::uint32_t)>& selects) {
     std::vector<bool> pieces(manifest.piece_count, false);
     const std::vector<PieceSpan> spans = pieces_of_files(manifest);
-    for (std::size_t i = 0, file = 0; i < spans.size(); ++i) {
-        if (manifest.files[i].pad || choices.at(file++) == kUnwanted) continue;
+    std::uint32_t file = 0;
+    for (std::size_t i = 0; i < spans.size(); ++i) {
+        if (manifest.files[i].pad || !selects(file++)) continue;
         for (std::uint64_t piece = spans[i].begin; piece < spans[i].end; ++piece) pieces.at(piece) = true;
     }
-    return static_cast<std::uint32_t>(std::count(pieces.begin(), pieces.end(), true));
+    return pieces;
+}
+
+std::uint32_t count_pieces(const manifest::Manifest& manifest, const std::vector<std::int8_t>& choices) {
+    if (choices.empty()) return manifest.piece_count;
+    return static_cast<std::uint32_t>(std::ranges::count(
+        pieces_of(manifest, [&](std::uint32_t file) { return choices.at(file) != kUnwanted; }), true));
 }
 
 FileSelection select_files(const manifest::Manifest& manifest, const std::vector<std::string>& globs) {

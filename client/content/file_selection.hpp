@@ -57,6 +57,13 @@ FileSelection select_places(const manifest::Manifest& manifest, const std::vecto
 /// whole.
 std::vector<bool> whole_files(const manifest::Manifest& manifest, const std::vector<bool>& have);
 
+/// Returns for each file, without padding, how many of its bytes are in these pieces.
+std::vector<std::uint64_t> verified_bytes(const manifest::Manifest& manifest, const std::vector<bool>& have);
+
+/// Returns for each piece whether it holds bytes of a file whose number is selected.
+std::vector<bool> pieces_of(const manifest::Manifest& manifest,
+                            const std::function<bool(std::uint32_t)>& selects);
+
 /// Counts the pieces that hold bytes of the files that `choices` wants.
 std::uint32_t count_pieces(const manifest::Manifest& manifest, const std::vector<std::int8_t>& choices);
 

@@ -41,10 +41,6 @@ void Destination::stage() {
     if (record_.may_replace() && record_.reuse.empty() && is_there(path())) record_.reuse = path();
 }
 
-void Destination::distrust() {
-    record_.state_ = record_.is_staged() ? State::kStagedUnverified : State::kUnverified;
-}
-
 void Destination::accept(bool complete) {
     record_.state_ = record_.is_staged() ? State::kStaged : State::kOwned;
     if (!complete) return;

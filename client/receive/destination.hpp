@@ -53,8 +53,8 @@ class Destination {
     void allow_replacing() { record_.permission_ = Permission::kReplace; }
     /// Permits replacing only the files that a torrent lists, unless more is permitted already.
     void allow_repair() { record_.permission_ = std::max(record_.permission_, Permission::kRepair); }
-    /// Forbids writes until the content has been checked.
-    void distrust();
+    /// Forbids writes to the final path until its content has been checked.
+    void distrust() { record_.state_ = State::kUnverified; }
     /// Ends that. If the content is `complete`, nothing remains to be replaced or reused.
     void accept(bool complete);
     void displace() { record_.state_ = State::kDisplaced; }

@@ -35,19 +35,15 @@ class DestinationRecord {
     }
     void restore(const Stored& stored) {
         state_ = stored.foreign ? State::kUnverified : State::kOwned;
-        if (stored.staged) state_ = stored.foreign ? State::kStagedUnverified : State::kStaged;
+        if (stored.staged) state_ = State::kStaged;
         if (stored.displaced) state_ = State::kDisplaced;
         permission_ = stored.repairs ? Permission::kRepair : Permission::kNone;
         if (stored.replaces) permission_ = Permission::kReplace;
         placed_ = stored.placed;
     }
 
-    [[nodiscard]] bool is_staged() const {
-        return state_ == State::kStaged || state_ == State::kStagedUnverified;
-    }
-    [[nodiscard]] bool is_unverified() const {
-        return state_ == State::kUnverified || state_ == State::kStagedUnverified;
-    }
+    [[nodiscard]] bool is_staged() const { return state_ == State::kStaged; }
+    [[nodiscard]] bool is_unverified() const { return state_ == State::kUnverified; }
     [[nodiscard]] bool is_owned() const { return state_ == State::kOwned; }
     [[nodiscard]] bool is_displaced() const { return state_ == State::kDisplaced; }
     /// The user has permitted the next delivery to replace other content.
@@ -76,11 +72,10 @@ class DestinationRecord {
     friend class Destination;
 
     enum class State : std::uint8_t {
-        kStaged,            ///< the content is being downloaded to the staging directory
-        kStagedUnverified,  ///< the same, but nothing is written until it has been checked
-        kOwned,             ///< the final path has this torrent's content
-        kUnverified,        ///< the final path has content that must not be changed, and may be the user's
-        kDisplaced,         ///< another torrent has replaced the content
+        kStaged,      ///< the content is being downloaded to the staging directory
+        kOwned,       ///< the final path has this torrent's content
+        kUnverified,  ///< the final path has content that must not be changed, and may be the user's
+        kDisplaced,   ///< another torrent has replaced the content
     };
 
     enum class Permission : std::uint8_t { kNone, kRepair, kReplace };

@@ -35,8 +35,7 @@ void Transfer::track_files(const manifest::Manifest& manifest, TorrentSpec& spec
         if (resumed) files_->add_unchecked(resumed->remaining(resumed->unchecked()));
     } else if (!spec.keeps_blocks) {
         // The session could neither repair nor deliver a file that is too long or of another type.
-        if (record.is_staged() && !record.is_unverified() && !destination_.has_linked() &&
-            !destination_.staging().has_begun_delivery())
+        if (record.is_staged() && !destination_.has_linked() && !destination_.staging().has_begun_delivery())
             prune_staged(manifest, destination_.content_path());
         if (files_) files_->compare(manifest);
     }
@@ -91,14 +90,19 @@ void Transfer::leave(bool delete_content) {
 }
 
 void Transfer::start_check(const std::string& manifest_bytes, const manifest::Manifest& manifest) {
-    if (files_ && any_set(files_->unchecked()) && !files_->needs_full_check())
-        check_ = std::make_unique<StagedCheck>(manifest_bytes, manifest, destination_.content_path(),
-                                               files_->unchecked());
+    if (!files_ || !any_set(files_->unchecked()) || files_->needs_full_check()) return;
+    std::vector<bool> skipped = files_->unchecked();
+    skipped.flip();
+    check_ = std::make_unique<BackgroundCheck>(
+        [manifest_bytes, manifest, root = destination_.content_path(), skipped](const auto& progress) {
+            drop_unconfirmed_cache(root);
+            return CheckResult{.pieces = matching_pieces(manifest_bytes, manifest, root, skipped, progress)};
+        });
 }
 
 Transfer::Files Transfer::poll_check() {
     if (check_ && !check_->has_ended()) return Files::kHashing;
-    if (const auto ended = std::exchange(check_, nullptr)) files_->set_checked(ended->take_matching());
+    if (const auto ended = std::exchange(check_, nullptr)) files_->set_checked(ended->take().pieces);
     return !files_ || files_->lost_pieces() > 0 || files_->needs_full_check() ? Files::kDamaged
                                                                               : Files::kIntact;
 }

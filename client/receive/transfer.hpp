@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "client/content/background_check.hpp"
 #include "client/receive/destination.hpp"
-#include "client/receive/staged_check.hpp"
 #include "client/receive/staged_files.hpp"
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/swarm/swarm.hpp"
@@ -52,7 +52,7 @@ class Transfer {
     /// @param manifest_bytes  has the hashes of those pieces
     void start_check(const std::string& manifest_bytes, const manifest::Manifest& manifest);
     /// Null unless pieces are being hashed.
-    [[nodiscard]] const StagedCheck* check() const { return check_.get(); }
+    [[nodiscard]] const BackgroundCheck* check() const { return check_.get(); }
     Files poll_check();
     /// Checks a complete and flushed download. Throws Error if its files keep changing.
     Files check_for_delivery(const std::string& manifest_bytes, const manifest::Manifest& manifest);
@@ -104,7 +104,7 @@ class Transfer {
     std::optional<HeldBlocks> blocks_;
     std::unique_ptr<StampsByPath> reused_stamps_;  ///< from start_from() until join()
     std::unique_ptr<StagedFiles> files_;
-    std::unique_ptr<StagedCheck> check_;
+    std::unique_ptr<BackgroundCheck> check_;
     std::unique_ptr<WebSeeds> web_seeds_;
     ReannounceRule reannounce_;
 };

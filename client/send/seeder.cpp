@@ -88,6 +88,7 @@ bool Seeder::is_intact(TorrentId torrent, std::uint32_t piece) const {
 Seed Seeder::withdraw(TorrentId torrent) {
     uploaded_ += swarm_->status(torrent).uploaded;
     swarm_->remove(torrent);
+    rechecks_.erase(torrent);
     return std::move(served_.extract(torrent).mapped().seed);
 }
 
@@ -123,7 +124,9 @@ void Seeder::step(std::chrono::milliseconds timeout, int wake_fd) {
         put_items_at_ = now + 10s;  // at first the DHT knows few nodes
         for (const std::string& item : items_.begin()->second) swarm_->put_item(item);
     }
-    if (rechecking()) continue_recheck();
+    const auto ended =
+        std::ranges::find_if(rechecks_, [](const auto& one) { return one.second.has_ended(); });
+    if (ended != rechecks_.end()) end_recheck(ended->first);
 }
 
 void Seeder::handle(const Event& event) {
@@ -174,36 +177,24 @@ void Seeder::suspect(TorrentId torrent, const std::string& change) {
         return listener_.on_changed(withdraw(torrent), change);
     served.change = change;
     swarm_->pause(torrent);
-    rechecks_.push_back(torrent);
+    const Seed& seed = served.seed;
+    rechecks_.emplace(torrent,
+                      recheck_served(seed.manifest, manifest::parse_manifest(seed.manifest, seed.facts.name),
+                                     seed.content));
 }
 
-void Seeder::continue_recheck() {
-    const TorrentId torrent = rechecks_.front();
-    if (!recheck_.valid() && served_.contains(torrent)) {
-        recheck_ = std::async(std::launch::async, [this, seed = served_.at(torrent).seed] {
-            const auto progress = [this](const manifest::CreateProgress& done) {
-                bytes_rechecked_ = done.bytes_done;
-                return !cancelled_;
-            };
-            const manifest::Manifest parsed = manifest::parse_manifest(seed.manifest, seed.facts.name);
-            const ContentWatch before(parsed, seed.content);
-            return std::pair(
-                before, difference(seed.manifest, parsed, seed.content, manifest::Match::kBytes, progress));
-        });
-    }
-    if (recheck_.valid() && recheck_.wait_for(1ms) != std::future_status::ready) return;
-    auto result = std::exchange(recheck_, {});
-    rechecks_.pop_front();
-    if (!served_.contains(torrent)) return;
+void Seeder::end_recheck(TorrentId torrent) {
     Served& served = served_.at(torrent);
     const std::string change = std::exchange(served.change, {});
-    std::string differs;
+    CheckResult result;
     try {
-        std::tie(served.seed.watch, differs) = result.get();
+        result = rechecks_.extract(torrent).mapped().take();
     } catch (const Error& error) {
         return listener_.on_failed(withdraw(torrent), error);
     }
-    if (!differs.empty()) return listener_.on_changed(withdraw(torrent), change + ", " + differs);
+    if (!result.differs.empty())
+        return listener_.on_changed(withdraw(torrent), change + ", " + result.differs);
+    served.seed.watch = std::move(*result.stamps);
     swarm_->retry(torrent);
     listener_.on_rechecked(served.seed, change);
 }

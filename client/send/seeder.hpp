@@ -1,13 +1,11 @@
 #pragma once
 
-#include <atomic>
 #include <chrono>
-#include <deque>
 #include <functional>
-#include <future>
 #include <limits>
 #include <map>
 
+#include "client/content/background_check.hpp"
 #include "client/send/seed.hpp"
 #include "client/swarm/swarm.hpp"
 #include "common/posix/stop_signal.hpp"
@@ -43,7 +41,6 @@ class Seeder {
   public:
     Seeder(SeedingOptions options, SeedListener& listener)
         : options_(std::move(options)), listener_(listener) {}
-    ~Seeder() { cancelled_ = true; }
 
     /// The session, which starts on first use. This and add() throw Error.
     Swarm& swarm();
@@ -65,7 +62,9 @@ class Seeder {
     /// through a mapping.
     [[nodiscard]] bool is_intact(TorrentId torrent, std::uint32_t piece) const;
     [[nodiscard]] bool rechecking() const { return !rechecks_.empty(); }
-    [[nodiscard]] std::uint64_t bytes_rechecked() const { return bytes_rechecked_; }
+    [[nodiscard]] std::uint64_t bytes_rechecked() const {
+        return rechecking() ? rechecks_.begin()->second.progress().bytes_done : 0;
+    }
     /// The sum of the served torrents. Its upload also counts those that were removed.
     [[nodiscard]] TorrentStatus status() const;
 
@@ -81,7 +80,7 @@ class Seeder {
     void poll_files();
     /// @param change  names the file; empty: nothing has changed
     void suspect(TorrentId torrent, const std::string& change);
-    void continue_recheck();
+    void end_recheck(TorrentId torrent);
     Seed withdraw(TorrentId torrent);
 
     SeedingOptions options_;
@@ -92,11 +91,7 @@ class Seeder {
     std::chrono::steady_clock::time_point put_items_at_;
     std::map<std::string, std::vector<std::string>> items_;
     std::uint64_t uploaded_ = 0;  ///< by removed torrents
-    std::deque<TorrentId> rechecks_;
-    std::atomic<bool> cancelled_ = false;
-    std::atomic<std::uint64_t> bytes_rechecked_ = 0;
-    /// For the first of `rechecks_`: a watch from before the reading, and the difference, if any.
-    std::future<std::pair<ContentWatch, std::string>> recheck_;
+    std::map<TorrentId, BackgroundCheck> rechecks_;
     std::unique_ptr<Swarm> swarm_;  ///< ends before the snapshots are deleted
 };
 

@@ -292,7 +292,7 @@ lt::add_torrent_params make_torrent_params(const TorrentSpec& spec, const Sessio
     const bool gossips = network.public_dht || !tracker_is_enough(params);
     if (!profile.pex || !gossips) params.flags |= lt::torrent_flags::disable_pex;
     if (spec.paused) params.flags |= lt::torrent_flags::paused;
-    if (spec.hold || spec.manifest.empty()) params.flags |= lt::torrent_flags::upload_mode;
+    if (spec.manifest.empty()) params.flags |= lt::torrent_flags::upload_mode;
     for (const std::string& url : spec.trackers) {
         params.trackers.push_back(url);
         params.tracker_tiers.resize(params.trackers.size(), 0);

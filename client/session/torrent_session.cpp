@@ -133,11 +133,6 @@ class TorrentSession final : public Swarm {
         resume(id);
     }
 
-    void retry_held(TorrentId id) override {
-        hold(id);
-        resume(id);
-    }
-
     void remove(TorrentId id, bool delete_content) override {
         limits_.erase(id);
         with_named_peers_.erase(id);
@@ -211,11 +206,6 @@ class TorrentSession final : public Swarm {
         if (!torrents_.pause_dormant(torrent, true)) at(torrent).pause();
     }
 
-    void hold(TorrentId torrent) override {
-        at(torrent).set_flags(lt::torrent_flags::upload_mode);
-        if (StripeSessions* const stripes = sessions_.stripes()) stripes->stop(at(torrent));
-    }
-
     void add_piece(TorrentId torrent, std::uint32_t piece, std::vector<char> bytes) override {
         at(torrent).add_piece(to_libtorrent(piece), std::move(bytes));
     }
@@ -266,18 +256,6 @@ class TorrentSession final : public Swarm {
         settings.set_int(lt::settings_pack::connections_limit,
                          session_limit(network_, peers, open_files_allowed()));
         session_.apply_settings(std::move(settings));
-    }
-
-    void recheck(TorrentId torrent) override {
-        const lt::torrent_handle& handle = at(torrent);
-        // The report of an earlier check, such as the one that waking causes, would pass for this one's.
-        queue_pending_alerts();
-        std::erase_if(told_, [torrent](const Event& event) {
-            const auto* const checked = std::get_if<ContentChecked>(&event);
-            return checked != nullptr && checked->torrent == torrent;
-        });
-        request_activity();  // the check resets the totals
-        handle.force_recheck();
     }
 
     void move(TorrentId torrent, const std::filesystem::path& folder) override {

@@ -59,12 +59,8 @@ class Swarm {
     virtual void reannounce(TorrentId torrent) = 0;
     /// Closes its connections and neither downloads nor uploads until resumed.
     virtual void pause(TorrentId torrent) = 0;
-    /// Clears a TorrentFailed and goes on. Ends `hold`.
+    /// Clears a TorrentFailed and goes on.
     virtual void retry(TorrentId torrent) = 0;
-    /// Downloads nothing until approved or retried; what is there is checked and uploaded.
-    virtual void hold(TorrentId torrent) = 0;
-    /// Combines `retry` and `hold`. Between two separate calls, the torrent could download and write.
-    virtual void retry_held(TorrentId torrent) = 0;
     /// Stores a piece that came from elsewhere than a peer. Call it only after ContentChecked.
     virtual void add_piece(TorrentId torrent, std::uint32_t piece, std::vector<char> bytes) = 0;
     /// Downloads the pieces from `first` up to `end` before others that are about as rare.
@@ -92,8 +88,6 @@ class Swarm {
     /// @param peers  all connections, whoever dialled; it dials until it has the profile's share of them
     virtual void limit_peers(TorrentId torrent, int peers) = 0;
     virtual void limit_session(std::uint64_t down, std::uint64_t up, int peers) = 0;
-    /// Hashes all content again.
-    virtual void recheck(TorrentId torrent) = 0;
     /// Moves the content to `folder`; fails where something else has its name there. Files that were moved
     /// there already, and are still reached by their old names, stay. See ContentMoved, MoveFailed.
     virtual void move(TorrentId torrent, const std::filesystem::path& folder) = 0;

@@ -40,7 +40,6 @@ struct TorrentSpec {
     std::vector<Endpoint> peers;        ///< dialled at once
     bool paused = false;                ///< does nothing until Swarm::retry
     bool check = false;                 ///< whatever lies in `folder` is hashed first; `have` is ignored
-    bool hold = false;                  ///< see Swarm::hold
     bool read_only = false;  ///< the files are only served; an attempt to write to them is a TorrentFailed
     std::vector<std::int8_t> file_choices;  ///< see Swarm::choose_files; empty: all normal
     std::uint64_t limit_down = 0;           ///< see Swarm::limit

@@ -28,7 +28,7 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
         const std::vector<std::uint64_t> done = parts_.swarm.file_progress(torrent.transfer.id());
         for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
             // While it is looked at, nothing is known that was not before.
-            const bool looking = torrent.joining() || torrent.checking();
+            const bool looking = torrent.joining || torrent.checking();
             whole.push_back(looking || (number < done.size() && done[number] == file.size));
         });
         const bool more_staged = torrent.destination.stage_missing_files(*facts, whole);
@@ -51,17 +51,9 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
 void ContentDelivery::flushed(Torrent& torrent) {
     if (!torrent.transfer.flushed() || !torrent.is<Flushing>()) return;
     Flushing flushing = std::get<Flushing>(torrent.end_work());
-    // Others were chosen meanwhile: it is told again when these are there too. Where nobody ever chose, and
-    // no check is under way, the swarm said so itself.
-    const bool chosen = !torrent.record.file_choices.empty();
-    const bool looking = torrent.rechecking() || torrent.recheck_deferred();
-    if ((chosen || looking) && !parts_.places.has_all_wanted(torrent)) return;
-    if (!torrent.record.is_staged()) {
-        if (torrent.record.is_unverified() && !parts_.places.difference(torrent).empty()) return;
-        if (torrent.record.awaits_files() &&
-            (torrent.record.is_unverified() || !torrent.destination.has_staging()))
-            return;
-    }
+    // Others were chosen meanwhile: it is told again when these are there too.
+    if (!torrent.record.file_choices.empty() && !parts_.places.has_all_wanted(torrent)) return;
+    if (torrent.record.awaits_files() && !torrent.destination.has_staging()) return;
     if (awaits_disk(torrent, flushing)) return;
     if (!torrent.record.needs_delivery()) return announce_done(torrent);
     const TorrentRecord& record = torrent.record;

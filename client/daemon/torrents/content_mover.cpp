@@ -16,7 +16,12 @@ namespace fs = std::filesystem;
 }  // namespace
 
 void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool move) {
-    if (torrent.preparing() || torrent.is<Delivering>() || torrent.is<Relocating>())
+    if (move && torrent.record.is_unverified())
+        throw Error(ExitCode::kUsage, torrent.destination.path().string(),
+                    "is not known to hold this torrent's content",
+                    "wait until it is verified, or move the torrent without its content");
+    if ((torrent.preparing() && !torrent.is<Inspecting>()) || torrent.is<Delivering>() ||
+        torrent.is<Relocating>())
         throw Error(ExitCode::kUsage, torrent.record.name, "is being moved", "try again when that is done");
     if (const Torrent* const source =
             move && !torrent.record.is_staged() ? parts_.places.source_at(torrent) : nullptr)

@@ -81,9 +81,9 @@ void ContentPlaces::require_replaceable(const Torrent& torrent) const {
     torrent.destination.require_replaceable(true);
 }
 
-std::string ContentPlaces::difference(const Torrent& torrent) const {
+std::string ContentPlaces::difference(const Torrent& torrent, manifest::Match match) const {
     const auto facts = facts_of(store_, torrent);
-    return facts ? torrent.destination.compare_tree(*facts, torrent.match()) : "its manifest cannot be read";
+    return facts ? torrent.destination.compare_tree(*facts, match) : "its manifest cannot be read";
 }
 
 void ContentPlaces::require_own(const Torrent& torrent) const {
@@ -121,49 +121,34 @@ bool ContentPlaces::has_all_wanted(const Torrent& torrent) const {
     return all;
 }
 
-bool ContentPlaces::only_lacks_files(const Torrent& torrent) const {
+bool ContentPlaces::only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts) const {
     const TorrentRecord& record = torrent.record;
     if (record.done_at == 0 || record.file_choices.empty() || source_at(torrent) != nullptr ||
         other_owner(torrent) != nullptr)
         return false;
-    const auto facts = facts_of(store_, torrent);
-    if (!facts) return false;
-    const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.transfer.id());
+    const std::vector<bool> whole = client::whole_files(facts, record.have);
     bool only = true;
-    for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (!torrent.record.wants(number) || !torrent.record.is_placed(number)) return;
-        const bool whole = number < done.size() && done[number] == file.size;
-        if (!whole && client::is_there(client::file_path(*facts, file, torrent.destination.path())))
+    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        if (record.wants(number) && record.is_placed(number) && !whole[number] &&
+            client::is_there(client::file_path(facts, file, torrent.destination.path())))
             only = false;
     });
     return only;
 }
 
-bool ContentPlaces::has_wrong_type(const Torrent& torrent) const {
-    const auto facts = facts_of(store_, torrent);
-    const fs::path root = torrent.destination.path();
-    return facts && std::ranges::any_of(facts->files, [&](const manifest::FileEntry& file) {
-               std::error_code error;
-               return !file.pad &&
-                      (fs::is_directory(fs::symlink_status(client::file_path(*facts, file, root), error)) ||
-                       error == std::errc::not_a_directory);
-           });
-}
-
 std::vector<std::string> ContentPlaces::doubtful_files(const Torrent& torrent) const {
     const auto facts = facts_of(store_, torrent);
     if (!facts) return {};
-    const std::vector<std::uint64_t> done = swarm_.file_progress(torrent.transfer.id());
+    const std::vector<bool> whole = client::whole_files(*facts, torrent.record.have);
     const fs::path root = torrent.destination.path();
     std::vector<std::string> paths;
     for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
-        if (!torrent.record.wants(number)) return;
         const std::string path = client::file_path_text(*facts, file, root);
         std::error_code error;
-        const bool whole =
-            torrent.record.is_placed(number) && number < done.size() && done[number] == file.size;
-        if (fs::is_regular_file(fs::symlink_status(path, error)) &&
-            !(whole && fs::file_size(path, error) == file.size))
+        const bool is_right = torrent.record.is_placed(number) &&
+                              (whole[number] || torrent.transfer.is_joined()) &&
+                              fs::file_size(path, error) == file.size;
+        if (torrent.record.wants(number) && !is_right && fs::is_regular_file(fs::symlink_status(path, error)))
             paths.push_back(path);
     });
     return paths;
@@ -233,15 +218,8 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
     // Without piece layers, only the session can tell the good pieces of a file that has changed.
     const bool known = torrent.transfer.has_reused() ? !spec.have.empty() && facts.files_without_layer == 0
                                                      : client::any_set(spec.have);
-    spec.hold = record.is_unverified();
-    spec.check = spec.hold || (exists && !known);
-    if (spec.check) {
-        torrent.activity.state = Torrent::State::kCheckWaiting;
-        stamp_before_check(torrent, &facts);
-    }
-    if (!client::all_set(spec.have) && !spec.hold) {
-        if (const auto link = destination.find_link(facts)) throw client::link_error(*link);
-    }
+    spec.check = exists && !known && !record.is_unverified();
+    if (spec.check) torrent.activity.state = Torrent::State::kCheckWaiting;
     return exists;
 }
 
@@ -257,14 +235,6 @@ void ContentPlaces::start_watch(Torrent& torrent, std::unique_ptr<client::Conten
     if (mark != record.content_mark || ctime > record.content_ctime) saver_.touch(torrent);
     if (std::exchange(record.content_mark, mark) != mark || ctime > record.content_ctime)
         record.content_ctime = ctime;
-}
-
-void ContentPlaces::stamp_before_check(Torrent& torrent, const manifest::Manifest* facts) const {
-    if (torrent.watch || torrent.record.is_staged()) return;
-    const auto stored = facts == nullptr ? facts_of(store_, torrent) : std::nullopt;
-    if (facts != nullptr || stored)
-        torrent.first_stamps = std::make_unique<client::ContentWatch>(
-            torrent.destination.wanted(stored ? *stored : *facts), torrent.destination.path());
 }
 
 bool ContentPlaces::has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts) {

@@ -35,15 +35,13 @@ class ContentPlaces {
     /// A symbolic link that leads out of the content, or out of its hidden folder.
     [[nodiscard]] std::optional<std::filesystem::path> find_link(const Torrent& torrent) const;
 
-    /// Describes a difference that pieces do not show, such as a size or a mode, by Torrent::match(). Returns
+    /// Describes a difference that pieces do not show, such as a size or a mode. Returns
     /// an empty string if there is none.
-    [[nodiscard]] std::string difference(const Torrent& torrent) const;
+    [[nodiscard]] std::string difference(const Torrent& torrent, manifest::Match match) const;
     /// Is every file that is wanted verified?
     [[nodiscard]] bool has_all_wanted(const Torrent& torrent) const;
     /// Was some of its files there before, whole, and were others chosen since?
-    [[nodiscard]] bool only_lacks_files(const Torrent& torrent) const;
-    /// Returns whether the destination has a directory where the torrent has a file, or the reverse.
-    [[nodiscard]] bool has_wrong_type(const Torrent& torrent) const;
+    [[nodiscard]] bool only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts) const;
     /// Returns the paths of the wanted files that exist at the destination and are not known to be right.
     [[nodiscard]] std::vector<std::string> doubtful_files(const Torrent& torrent) const;
     /// Returns the files and links that other torrents own at the same destination, relative to that.
@@ -52,8 +50,6 @@ class ContentPlaces {
     /// Corrects the record of a joining torrent by what is on the disk, and sets what the swarm keeps and
     /// checks. Returns whether any content exists.
     bool inspect(Torrent& torrent, const manifest::Manifest& facts, client::TorrentSpec& spec);
-    /// Call it before the files at the final path are read, so that the watch notices a write during that.
-    void stamp_before_check(Torrent& torrent, const manifest::Manifest* facts = nullptr) const;
     /// Whether the files at the final path have the stamps that they had when they were last verified.
     [[nodiscard]] static bool has_verified_stamps(const Torrent& torrent, const manifest::Manifest& facts);
     /// Whether the content of a source is in this directory, or below it.

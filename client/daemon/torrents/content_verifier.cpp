@@ -21,69 +21,33 @@ std::string source_changed(const Torrent& torrent, const std::string& difference
 
 void ContentVerifier::verify(Torrent& torrent) {
     if (!torrent.has_metadata) throw Error(ExitCode::kUsage, torrent.record.name, "has no metadata yet");
-    if (torrent.preparing()) return;  // all of it is looked at after that
+    if (torrent.is<Copying>() || torrent.is<FinishingMove>()) return;  // all of it is read after that
     if (torrent.record.is_displaced()) {
         StartRequest(parts_, starter_).start(torrent);  // which checks all of it first
-        return;
+    } else if (torrent.is<Delivering>() || torrent.is<Relocating>()) {
+        torrent.verify_after_delivery = true;  // the record and the swarm do not have the final names yet
+    } else if (!torrent.record.is_staged()) {
+        const Inspecting* const running = torrent.inspection();
+        starter_.inspect(
+            torrent, {running != nullptr ? running->change : "",
+                      running != nullptr ? running->is_routine : torrent.owns_place(), torrent.match(true)});
+    } else if (!torrent.record.may_replace() && client::is_there(torrent.destination.path())) {
+        starter_.look_at_destination(torrent);
+    } else if (!torrent.is<Standby>()) {
+        starter_.restart(torrent);
     }
-    if (torrent.is<Delivering>()) {
-        // The content has its final name already, but the record and the swarm still have the staged one.
-        torrent.verify_after_delivery = true;
-        return;
-    }
-    if (torrent.record.is_staged() && !torrent.record.may_replace() &&
-        client::is_there(torrent.destination.path()))
-        return starter_.look_at_destination(torrent);
-    if (torrent.is<Standby>()) {
-        if (!torrent.owns_place()) return;  // it is checked when it joins
-        torrent.destination.distrust();
-        torrent.doubt_for_user();
-        return starter_.join(torrent);
-    }
-    if (!torrent.transfer.is_joined()) starter_.join(torrent);
-    if (!torrent.transfer.is_joined()) return;
-    if (!torrent.record.is_unverified() &&
-        (!torrent.record.is_staged() || parts_.places.find_link(torrent))) {
-        // What turns out to be other content is somebody's: it is said, and not written over.
-        torrent.destination.distrust();
-        torrent.doubt_for_user();
-        parts_.swarm.hold(torrent.transfer.id());
-    }
-    torrent.user_awaits_result();
-    if (torrent.joining())
-        torrent.defer_recheck();
-    else
-        recheck(torrent);
-    // From now on: what is saved before the swarm says so must not be the bits of a check that has not begun.
-    // A stopped torrent waits with it until it is started.
-    if (torrent.record.started) torrent.activity.state = Torrent::State::kCheckWaiting;
-    parts_.saver.touch_soon(torrent);
-}
-
-void ContentVerifier::recheck(Torrent& torrent) {
-    parts_.places.stamp_before_check(torrent);
-    torrent.begin_recheck();
-    parts_.swarm.recheck(torrent.transfer.id());
 }
 
 void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen) {
     log::warning("content changed while it was served",
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
-    torrent.doubt_after_change(seen);
-    torrent.destination.distrust();
+    starter_.inspect(torrent, {.change = seen, .match = torrent.match()});
     // Reading all of a source cannot clear a file that is missing or has another size.
-    if (torrent.is_source() && !parts_.places.difference(torrent).empty()) {
-        starter_.leave(torrent);
-        torrent.reset_activity();
-        parts_.saver.touch_soon(torrent);
-        return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
-    }
-    parts_.saver.touch_soon(torrent);
-    if (torrent.is<Standby>()) return starter_.join(torrent);
-    parts_.swarm.hold(torrent.transfer.id());
-    recheck(torrent);
-    torrent.activity.state = Torrent::State::kCheckWaiting;
+    if (!torrent.is_source() || parts_.places.difference(torrent, torrent.match()).empty()) return;
+    starter_.leave(torrent);
+    torrent.reset_activity();
+    parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
 }
 
 void ContentVerifier::damage_found(Torrent& torrent, const std::string& seen) {
@@ -150,7 +114,8 @@ ContentCheck ContentVerifier::prepare_check(TorrentNumber number) {
 
 void ContentVerifier::content_touched(Torrent& torrent) {
     const bool release = torrent.record.role == TorrentRole::kRelease && torrent.watch;
-    if (const std::string differs = release ? parts_.places.difference(torrent) : ""; !differs.empty())
+    if (const std::string differs = release ? parts_.places.difference(torrent, torrent.match()) : "";
+        !differs.empty())
         return content_changed(torrent, differs);
     if (torrent.watch) {
         torrent.watch->expect_new_ctimes();
@@ -159,32 +124,58 @@ void ContentVerifier::content_touched(Torrent& torrent) {
     parts_.places.watch(torrent);
 }
 
-void ContentVerifier::evaluate_check(Torrent& torrent) {
-    const bool known = torrent.complete() || torrent.activity.state == Torrent::State::kDownloading;
-    if (!known) return;
-    const std::string differs = torrent.complete() ? parts_.places.difference(torrent) : "";
-    if (!torrent.complete() && torrent.doubted_only_by_user())
-        record_damage(torrent, torrent.destination.path().string() + " is damaged");
-    const std::optional<std::string> change = torrent.end_doubt();
-    if (torrent.complete() && differs.empty()) {
-        torrent.damage.clear();
-        torrent.destination.accept(true);
-        if (change) log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
-        if (const Torrent* const owner = parts_.places.other_owner(torrent))
-            log::info("content is the same as another torrent's",
-                      {{"path", torrent.destination.path().string()},
-                       torrent.log_id(),
-                       {"other", std::to_string(owner->record.number)}});
-        parts_.swarm.approve(torrent.transfer.id());
-        if (torrent.record.awaits_files())
-            torrent.request_flush();
-        else if (!torrent.record.is_staged())
-            StagingPool::remove_leftovers(torrent);
-        return parts_.saver.touch(torrent);
+void ContentVerifier::inspected(Torrent& torrent) {
+    const Inspecting inspection = std::get<Inspecting>(torrent.end_work());
+    TorrentRecord& record = torrent.record;
+    parts_.queue.over(torrent);
+    torrent.reset_activity();
+    client::CheckResult found = inspection.check->take();
+    std::string bytes = parts_.store.manifest(record.number).value_or("");
+    if (!found.layers.empty()) {
+        bytes = manifest::add_piece_layers(bytes, found.layers, record.name);
+        parts_.store.save_manifest(record.number, bytes);
     }
+    const manifest::Manifest facts = manifest::parse_manifest(bytes, record.name);
+    record.have = std::move(found.pieces);
+    torrent.show_pieces(facts);
+    parts_.saver.touch(torrent);
+    const bool complete = torrent.activity.wanted_done == torrent.activity.wanted;
+    // A new download is the remedy for a file with a bad sector.
+    if (!complete && found.unreadable && !(record.may_replace() && found.unreadable->error_number() == EIO))
+        throw Error(*found.unreadable);
+    const std::string differs = complete || inspection.change.empty()
+                                    ? torrent.destination.compare_tree(facts, inspection.match)
+                                    : "";
+    if (!complete && inspection.is_routine)
+        record_damage(torrent, torrent.destination.path().string() + " is damaged");
+    torrent.watch.reset();
+    if (!complete && torrent.damage.empty() && parts_.places.only_lacks_files(torrent, facts)) {
+        torrent.destination.accept(false);
+        torrent.destination.stage_missing_files(facts, client::whole_files(facts, record.have));
+        parts_.saver.write(torrent);  // before anything of them is written
+        return starter_.join(torrent, bytes, true);
+    }
+    if (!complete || !differs.empty()) return reject(torrent, inspection.change, differs);
+    if (!inspection.change.empty())
+        log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});
+    if (const Torrent* const owner = parts_.places.other_owner(torrent))
+        log::info("content is the same as another torrent's", {{"path", torrent.destination.path().string()},
+                                                               torrent.log_id(),
+                                                               {"other", std::to_string(owner->number())}});
+    torrent.damage.clear();
+    torrent.destination.accept(true);
+    torrent.first_stamps = std::make_unique<client::ContentWatch>(std::move(*found.stamps));
+    const std::uint64_t wanted = torrent.activity.wanted;
+    torrent.show_idle(wanted, parts_.clock());
+    parts_.places.watch(torrent, &facts);
+    starter_.join(torrent, bytes, true);
+    if (torrent.transfer.is_joined()) torrent.show_idle(wanted, parts_.clock());
+}
+
+void ContentVerifier::reject(Torrent& torrent, const std::string& change, const std::string& differs) {
     if (torrent.is_source())
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
-                                    source_changed(torrent, change.value_or(differs)));
+                                    source_changed(torrent, change.empty() ? differs : change));
     // Its follower repairs a release, which is read-only.
     if (!torrent.damage.empty() && torrent.record.role == TorrentRole::kRelease)
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, torrent.damage);
@@ -192,12 +183,6 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
         log::warning("content is damaged: repairing it",
                      {torrent.log_id(), torrent.log_name(), {"seen", std::exchange(torrent.damage, {})}});
         return starter_.begin_update(torrent);
-    }
-    if (differs.empty() && parts_.places.only_lacks_files(torrent)) {
-        torrent.destination.accept(false);
-        delivery_.choices_changed(torrent);
-        parts_.swarm.approve(torrent.transfer.id());
-        return parts_.saver.touch(torrent);
     }
     if (torrent.record.may_replace() && !parts_.places.find_link(torrent))
         return starter_.begin_update(torrent);
@@ -208,11 +193,11 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
                         "replace that content when the download is complete, which stops the other torrent",
                         torrent.destination.path().string(), owner->record.number, owner->record.name));
     }
-    if (change)
+    if (!change.empty())
         return parts_.outcomes.fail(torrent, TroubleReason::kContentChanged,
                                     fmt::format("content changed: {}. Restore the old content, or resume the "
                                                 "torrent to download it again and replace the changed files",
-                                                differs.empty() ? *change : differs));
+                                                differs.empty() ? change : differs));
     // Somebody else's file under our name: only the user can say that it may be overwritten.
     parts_.outcomes.fail(
         torrent, TroubleReason::kPlaceTaken,
@@ -220,11 +205,6 @@ void ContentVerifier::evaluate_check(Torrent& torrent) {
                     "torrent to replace the files that differ once the download is complete",
                     torrent.destination.content_path().string(),
                     differs.empty() ? "" : " (" + differs + ")"));
-}
-
-void ContentVerifier::joined(Torrent& torrent) {
-    // Where it did not believe what was saved, it checks everything anyway.
-    if (torrent.end_joining() && !torrent.checking()) verify(torrent);
 }
 
 void ContentVerifier::delivery_advanced(Torrent& torrent) {

@@ -3,15 +3,14 @@
 #include <string>
 
 #include "client/daemon/api/audit_control.hpp"
-#include "client/daemon/torrents/content_delivery.hpp"
+#include "client/daemon/torrents/torrent_starter.hpp"
 
 namespace shoal::daemon {
 
-/// Has the swarm check content that may not be the torrent's own, and acts on the result.
+/// Decides when to read content that may not be the torrent's own, and acts on the result.
 class ContentVerifier {
   public:
-    ContentVerifier(EngineParts& parts, TorrentStarter& starter, ContentDelivery& delivery)
-        : parts_(parts), starter_(starter), delivery_(delivery) {}
+    ContentVerifier(EngineParts& parts, TorrentStarter& starter) : parts_(parts), starter_(starter) {}
 
     /// Carries out the user's request to verify a torrent.
     void verify(Torrent& torrent);
@@ -25,21 +24,19 @@ class ContentVerifier {
     [[nodiscard]] std::uint64_t damaged_pieces() const { return damaged_pieces_; }
     /// See Engine::content_touched().
     void content_touched(Torrent& torrent);
-    /// Once the check of foreign content has ended: accepts the content, replaces it, or fails the torrent.
-    void evaluate_check(Torrent& torrent);
-    /// The swarm has looked at the files of a joining torrent. Starts a check that had to wait for that.
-    void joined(Torrent& torrent);
+    /// Takes the result of an inspection: accepts the content, replaces it, or fails the torrent.
+    void inspected(Torrent& torrent);
     /// Starts a check that had to wait for the end of a delivery, if that has come.
     void delivery_advanced(Torrent& torrent);
 
   private:
-    void recheck(Torrent& torrent);
+    /// @param differs  describes a difference that pieces do not show
+    void reject(Torrent& torrent, const std::string& change, const std::string& differs);
     /// Does nothing if somebody has written to the files.
     void record_damage(Torrent& torrent, const std::string& seen);
 
     EngineParts& parts_;
     TorrentStarter& starter_;
-    ContentDelivery& delivery_;
     std::uint64_t damaged_pieces_ = 0;
 };
 

@@ -65,7 +65,7 @@ void JoinQueue::tick(std::int64_t now) {
     std::erase_if(under_way_, [&](const auto& entry) {
         const Torrent* const torrent = torrents_.find(entry.first);
         if (torrent == nullptr || torrent->activity.paused) return true;
-        if (torrent->complete() && !torrent->joining()) return true;
+        if (torrent->complete() && !torrent->joining) return true;
         const std::int64_t fed_at = torrent->wants_peers() ? torrent->fed_at : 0;
         const std::int64_t patience = torrent->activity.seeds > 0 ? kPatienceWithASeed : kPatience;
         return now - std::max(fed_at, entry.second.joined) >= patience;

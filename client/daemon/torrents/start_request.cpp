@@ -20,15 +20,25 @@ bool may_download(const Torrent& torrent) {
     return !torrent.complete() && torrent.has_metadata && !torrent.is_source() && !torrent.is<Delivering>();
 }
 
+/// Returns whether a check has found other content at its destination. A source is never replaced, but is
+/// read again, in case it was restored.
+bool has_other_content(const Torrent& torrent) {
+    return torrent.record.is_unverified() && !torrent.is_source() && torrent.trouble == TroubleKind::kLocal &&
+           (torrent.trouble_reason == TroubleReason::kPlaceTaken ||
+            torrent.trouble_reason == TroubleReason::kContentChanged);
+}
+
 }  // namespace
 
 std::vector<std::string> StartRequest::start(Torrent& torrent) {
     discard_stale_state(torrent);
     if (torrent.is<Standby>() && torrent.trouble == TroubleKind::kLocal)
         starter_.copies().join_instead(torrent);
+    if (has_other_content(torrent)) return start_update(torrent);
+    if (torrent.record.is_unverified()) torrent.record.started = true;  // a stopped torrent is not read
     if (is_out(torrent) && !rejoin(torrent)) return {};
-    if (torrent.transfer.is_joined()) return needs_update(torrent) ? start_update(torrent) : resume(torrent);
-    // It is being copied or is queued, and will start when it joins the swarm.
+    if (torrent.transfer.is_joined()) return resume(torrent);
+    // It is being read, being copied or queued, and will start when it joins the swarm.
     torrent.clear_error();
     torrent.record.started = true;
     torrent.activity.paused = false;
@@ -49,8 +59,6 @@ void StartRequest::discard_stale_state(Torrent& torrent) {
         torrent.forget_pieces();
         torrent.destination.stage();
     }
-    // Starting a source never replaces it. One that has changed is verified again, in case it was restored.
-    if (torrent.is_source() && torrent.record.is_unverified() && !torrent.checking()) starter_.leave(torrent);
     // A shared file may have been changed through the earlier release, and must then be replaced.
     if (torrent.destination.has_linked() && torrent.trouble == TroubleKind::kLocal &&
         torrent.trouble_reason != TroubleReason::kDiskFull) {
@@ -70,20 +78,8 @@ bool StartRequest::rejoin(Torrent& torrent) {
     return !is_out(torrent);
 }
 
-bool StartRequest::needs_update(const Torrent& torrent) const {
-    // Content is never replaced through a link, nor while the check runs that shows whether it differs.
-    const bool unverified = torrent.record.is_unverified();
-    if (const auto link = may_download(torrent) ? parts_.places.find_link(torrent) : std::nullopt) {
-        if (torrent.checking() && unverified) return false;
-        throw client::link_error(*link);
-    }
-    if (!unverified || torrent.is_source()) return false;
-    // A check fails at an entry of the wrong type, and would never end.
-    return !torrent.checking() ||
-           (torrent.trouble == TroubleKind::kLocal && parts_.places.has_wrong_type(torrent));
-}
-
 std::vector<std::string> StartRequest::start_update(Torrent& torrent) {
+    if (const auto link = parts_.places.find_link(torrent)) throw client::link_error(*link);
     parts_.places.require_replaceable(torrent);
     torrent.clear_error();
     torrent.record.started = true;
@@ -94,6 +90,8 @@ std::vector<std::string> StartRequest::start_update(Torrent& torrent) {
 }
 
 std::vector<std::string> StartRequest::resume(Torrent& torrent) {
+    if (const auto link = may_download(torrent) ? parts_.places.find_link(torrent) : std::nullopt)
+        throw client::link_error(*link);
     const bool was_failed = torrent.trouble == TroubleKind::kLocal;
     torrent.clear_error();
     // A complete download stays undelivered if another file is at its destination.
@@ -111,15 +109,12 @@ std::vector<std::string> StartRequest::resume(Torrent& torrent) {
     if (!undelivered && !reserve_space(torrent)) return {};
     if (!undelivered && starter_.repair_if_damaged(torrent)) return {};
     torrent.activity.paused = false;
-    if (torrent.record.is_unverified())
-        parts_.swarm.retry_held(torrent.transfer.id());
-    else
-        parts_.swarm.retry(torrent.transfer.id());
+    parts_.swarm.retry(torrent.transfer.id());
     // The session reverts a selection for which it could not copy data to or from the parts file.
     if (was_failed && !torrent.record.file_choices.empty())
         parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
     parts_.web_seeds.begin(torrent);
-    if (undelivered && !torrent.record.is_unverified()) torrent.request_flush();
+    if (undelivered) torrent.request_flush();
     return replaced;
 }
 

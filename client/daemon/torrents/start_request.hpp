@@ -21,8 +21,6 @@ class StartRequest {
     void discard_stale_state(Torrent& torrent);
     /// Returns false if the torrent still does not fit on its disk.
     bool rejoin(Torrent& torrent);
-    /// Returns whether other content is at its destination. Throws Error if a link leads out of that.
-    [[nodiscard]] bool needs_update(const Torrent& torrent) const;
     std::vector<std::string> start_update(Torrent& torrent);
     std::vector<std::string> resume(Torrent& torrent);
     /// Returns false, and stops the torrent, if the rest of its download does not fit on its disk.

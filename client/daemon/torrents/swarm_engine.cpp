@@ -105,7 +105,10 @@ bool SwarmEngine::join_next() {
         });
     }
     take_flushes();
-    starter_.poll_checks();
+    starter_.poll_checks([this](Torrent& torrent) {
+        verifier_.inspected(torrent);
+        rounds_.check_now(torrent);  // for a write during the inspection
+    });
     starter_.copies().poll_standby();
     return starter_.join_waiting();
 }
@@ -186,7 +189,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     const bool moved_bytes =
         activity.downloaded != torrent.activity.downloaded || activity.uploaded != torrent.activity.uploaded;
     // What it has when it joins is what was saved of it, or is read again.
-    const bool as_saved = torrent.joining() && !torrent.transfer.has_reused();
+    const bool as_saved = torrent.joining && !torrent.transfer.has_reused();
     if (moved_bytes || (activity.done != torrent.activity.done && !as_saved)) parts_.saver.touch(torrent);
     if (activity.downloaded != torrent.activity.downloaded || activity.state != torrent.activity.state)
         torrent.fed_at = ticks_;
@@ -203,16 +206,14 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
         parts_.web_seeds.begin(torrent);
-    if (torrent.rechecking() && !torrent.checking()) torrent.activity.state = State::kCheckWaiting;
     torrent.activity_at = parts_.clock();
     parts_.traffic.update(torrent);
-    if (torrent.record.is_unverified() && !torrent.rechecking()) verifier_.evaluate_check(torrent);
     if (!torrent.watch) {
         const bool was_read = torrent.first_stamps != nullptr;
         parts_.places.watch(torrent);
         if (was_read) rounds_.check_now(torrent);
     }
-    if (torrent.joining() && activity.state != State::kCheckWaiting) verifier_.joined(torrent);
+    if (activity.state != State::kCheckWaiting) torrent.joining = false;
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::BecameDormant&) {
@@ -221,7 +222,7 @@ void SwarmEngine::on(Torrent& torrent, const client::BecameDormant&) {
     torrent.tracker_times.clear();
     torrent.show_idle(torrent.size, parts_.clock());
     parts_.traffic.update(torrent);
-    if (torrent.joining()) verifier_.joined(torrent);
+    torrent.joining = false;
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::MetadataRejected&) {
@@ -252,12 +253,10 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
         parts_.traffic.update(torrent);
     }
     if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
-        parts_.swarm.retry(torrent.transfer.id());
         const std::string seen = failed.path + " " + failed.why;
         return failed.damaged_piece ? verifier_.damage_found(torrent, seen)
                                     : verifier_.content_changed(torrent, seen);
     }
-    if (failed.damaged_piece && torrent.record.is_unverified()) return;  // all of it is being checked
     // A read that met the very moment of the delivery.
     if (torrent.is<Delivering>()) return parts_.swarm.retry(torrent.transfer.id());
     if (client::Transfer::suggests_damage(failed) && starter_.repair_if_damaged(torrent)) return;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "client/daemon/api/engine.hpp"
+#include "client/daemon/torrents/content_delivery.hpp"
 #include "client/daemon/torrents/content_mover.hpp"
 #include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/content_verifier.hpp"
@@ -37,8 +38,9 @@ class SwarmEngine : public Engine {
     /// A part of that: continues the deliveries whose content has reached the disk.
     void take_flushes();
     /// Readable when join_next() has something to do that no event tells of.
-    [[nodiscard]] std::array<int, 2> file_descriptors() {
-        return {starter_.jobs().file_descriptor(), parts_.flushes.file_descriptor()};
+    [[nodiscard]] std::array<int, 3> file_descriptors() {
+        return {starter_.jobs().file_descriptor(), parts_.flushes.file_descriptor(),
+                client::BackgroundCheck::ended_event().file_descriptor()};
     }
     /// Ends the writes before the last save, so that the next start need not hash the staged files. `flushed`
     /// tells when they have ended.
@@ -150,7 +152,7 @@ class SwarmEngine : public Engine {
     static void on(const client::ItemReceived&) {}  // ChannelFollowers takes these
     static void on(Torrent& torrent, const client::MetadataRejected& rejected);
     void on(Torrent& torrent, const client::PieceLayersReceived& received);
-    static void on(Torrent& torrent, const client::ContentChecked&) { torrent.end_recheck(); }
+    static void on(Torrent&, const client::ContentChecked&) {}
     void on(Torrent& torrent, const client::Finished& finished);
     void on(Torrent& torrent, const client::TorrentFailed& failed);
     void on(Torrent& torrent, const client::TrackerAnswered& answered);
@@ -183,7 +185,7 @@ class SwarmEngine : public Engine {
     TorrentRegistry registry_{parts_, starter_};
     ContentMover mover_{parts_, starter_};
     ContentDelivery delivery_{parts_, starter_};
-    ContentVerifier verifier_{parts_, starter_, delivery_};
+    ContentVerifier verifier_{parts_, starter_};
     ContentRounds rounds_{parts_.torrents, parts_.traffic, parts_.outcomes.guard(),
                           std::bind_front(&ContentVerifier::content_changed, &verifier_)};
     std::int64_t ticks_ = 0;

@@ -55,19 +55,22 @@ bool Torrent::count_placed_file() {
     return delivery != nullptr && delivery->files > 0 && --delivery->files == 0;
 }
 
-void Torrent::end_recheck() {
-    if (rechecking()) check_ = Check::kOver;
-}
-
-void Torrent::user_awaits_result() {
-    if (doubt_.change) doubt_.asked_by_user = true;
-}
-
 void Torrent::reset_activity() {
     activity = {};
     activity.state = State::kDownloading;
     activity.paused = true;
     activity.wanted = size;
+}
+
+void Torrent::show_pieces(const manifest::Manifest& facts) {
+    const std::vector<std::uint64_t> verified = client::verified_bytes(facts, record.have);
+    activity.wanted = activity.wanted_done = activity.done = 0;
+    for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
+        activity.done += verified[number];
+        if (!record.wants(number)) return;
+        activity.wanted += file.size;
+        activity.wanted_done += verified[number];
+    });
 }
 
 void Torrent::show_idle(std::uint64_t wanted_bytes, std::int64_t now) {
@@ -81,7 +84,7 @@ void Torrent::show_idle(std::uint64_t wanted_bytes, std::int64_t now) {
     activity_at = now;
 }
 
-manifest::Match Torrent::match() const {
+manifest::Match Torrent::match(bool strict) const {
     using manifest::Match;
     if (is_source() || record.is_staged()) return Match::kBytes;
     if (record.role == TorrentRole::kRelease || (record.may_replace() && !record.is_repair()))
@@ -90,7 +93,7 @@ manifest::Match Torrent::match() const {
     // Content that has failed a check must pass the stricter one, whoever asked for the first.
     const bool failed = trouble == TroubleKind::kLocal && (trouble_reason == TroubleReason::kPlaceTaken ||
                                                            trouble_reason == TroubleReason::kContentChanged);
-    return record.done_at == 0 || doubt_.asked_by_user || failed ? Match::kTree : Match::kBytes;
+    return record.done_at == 0 || strict || failed ? Match::kTree : Match::kBytes;
 }
 
 bool Torrent::checking() const {
@@ -99,8 +102,7 @@ bool Torrent::checking() const {
 }
 
 bool Torrent::wants_peers() const {
-    return transfer.is_joined() && record.started && !activity.paused && !joining() &&
-           !record.is_unverified() &&
+    return transfer.is_joined() && record.started && !activity.paused && !joining &&
            (activity.state == State::kMetadata || activity.state == State::kDownloading);
 }
 

@@ -38,7 +38,14 @@ struct Queued {
 };
 /// Another copy of the same torrent is in the swarm, which takes only one. See TorrentCopies.
 struct Standby {};
-/// It starts from older content, and joins the swarm when that is copied. A source is only verified.
+/// The content at its final path is being read. It is not in the swarm meanwhile, so another copy can be.
+struct Inspecting {
+    std::string change{};     ///< that was noticed; empty: none
+    bool is_routine = false;  ///< nothing has suggested that it is not the torrent's own
+    manifest::Match match = manifest::Match::kTree;
+    std::unique_ptr<client::BackgroundCheck> check{};
+};
+/// It starts from older content, and joins the swarm when that is copied.
 struct Copying {
     std::shared_ptr<client::ReusedContent> prepared;  ///< once the copy is made
 };
@@ -66,16 +73,14 @@ struct Relocating {
     std::unique_ptr<client::StagingFolder> staging;
 };
 
-/// Queued, Standby, Copying and FinishingMove come before the torrent joins the swarm. The others end when it
+/// The state of a torrent. The five after Settled come before it joins the swarm, and the others end when it
 /// leaves.
-using Work = std::variant<Settled, Queued, Standby, Copying, FinishingMove, Flushing, Delivering, Relocating>;
+using Work = std::variant<Settled, Queued, Standby, Inspecting, Copying, FinishingMove, Flushing, Delivering,
+                          Relocating>;
 
 /// One copy of a torrent on this host: what is saved of it, what the swarm says of it, and what is under way.
 /// TorrentTable has them all; the parts of SwarmEngine change them. `record.have` and `record.swarm_state`
 /// are empty while the torrent runs: the swarm has them, and tells them when they are to be saved.
-///
-/// It has three state machines: its Work, the swarm's check of its files, and the reason for that check. Only
-/// the methods of their transitions change them.
 class Torrent {
   public:
     using State = client::TorrentActivity::State;
@@ -88,7 +93,8 @@ class Torrent {
     client::Transfer transfer{destination};
     client::TorrentActivity activity;
     std::int64_t activity_at = 0;
-    bool verify_after_delivery = false;  ///< the user asked for it while the work was Delivering
+    bool verify_after_delivery = false;  ///< the user asked for it while files were moving
+    bool joining = false;  ///< the swarm has not reported yet, so its activity does not describe its files
     bool has_metadata = false;
     bool is_private = false;
     std::vector<std::string> hashes;  ///< that it may be asked for by
@@ -133,11 +139,15 @@ class Torrent {
     void forget_pieces();
     /// Shows it as stopped and without content, after it has left the swarm.
     void reset_activity();
+    /// Shows the bytes of `record.have`, while the session does not have it.
+    void show_pieces(const manifest::Manifest& facts);
     /// Shows it as complete and without peers, while the session does not have it.
     void show_idle(std::uint64_t wanted_bytes, std::int64_t now);
     [[nodiscard]] bool is_source() const { return record.role == TorrentRole::kSource; }
     /// How closely what is in its place must match the manifest to count as its content.
-    [[nodiscard]] manifest::Match match() const;
+    /// @param strict  a user has asked for the check
+    [[nodiscard]] manifest::Match match(bool strict = false) const;
+    /// The swarm is hashing its staged files.
     [[nodiscard]] bool checking() const;
     [[nodiscard]] bool complete() const;
     /// Is there something that only its peers can give?
@@ -151,6 +161,7 @@ class Torrent {
     // Its work. Each kind begins from Settled unless its method says otherwise, and ends there.
     void enqueue(std::string manifest) { work_ = Queued{std::move(manifest)}; }
     void stand_by() { work_ = Standby{}; }
+    void begin_inspection(Inspecting inspection) { prepare(std::move(inspection)); }
     void begin_copy(std::shared_ptr<client::ReusedContent> result) { prepare(Copying{std::move(result)}); }
     void begin_finishing_move() { prepare(FinishingMove{}); }
     /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.
@@ -179,29 +190,9 @@ class Torrent {
         return std::holds_alternative<Kind>(work_);
     }
     /// Are its files made ready before it joins the swarm?
-    [[nodiscard]] bool preparing() const { return is<Copying>() || is<FinishingMove>(); }
-
-    // The swarm's check. While it is joining or rechecking, its activity does not describe its files.
-    /// @param checks  whether the swarm was told to check all of the content as it joins
-    void begin_joining(bool checks) { check_ = has_metadata && !checks ? Check::kJoining : Check::kOver; }
-    /// The swarm ignores a request to check a joining torrent, so the request has to wait.
-    void defer_recheck() { check_ = Check::kJoiningToVerify; }
-    /// Returns whether a check was deferred.
-    bool end_joining() { return std::exchange(check_, Check::kOver) == Check::kJoiningToVerify; }
-    void begin_recheck() { check_ = Check::kAgain; }
-    void end_recheck();
-    [[nodiscard]] bool joining() const { return check_ == Check::kJoining || recheck_deferred(); }
-    [[nodiscard]] bool recheck_deferred() const { return check_ == Check::kJoiningToVerify; }
-    [[nodiscard]] bool rechecking() const { return check_ == Check::kAgain; }
-
-    // Why content that it had already is checked as if it were somebody else's.
-    void doubt_for_user() { doubt_ = {.asked_by_user = true}; }
-    void doubt_after_change(std::string what) { doubt_.change = std::move(what); }
-    /// If a change is being checked, records that the user waits for the result too.
-    void user_awaits_result();
-    /// Returns the change that had been noticed, if there was one.
-    std::optional<std::string> end_doubt() { return std::exchange(doubt_, {}).change; }
-    [[nodiscard]] bool doubted_only_by_user() const { return doubt_.asked_by_user && !doubt_.change; }
+    [[nodiscard]] bool preparing() const { return is<Inspecting>() || is<Copying>() || is<FinishingMove>(); }
+    /// Null unless it is Inspecting.
+    [[nodiscard]] const Inspecting* inspection() const { return std::get_if<Inspecting>(&work_); }
 
     // What it did, of this run and those before.
     [[nodiscard]] std::uint64_t downloaded() const;
@@ -219,18 +210,10 @@ class Torrent {
     [[nodiscard]] std::int64_t seconds_without_news(std::int64_t now) const;
 
   private:
-    enum class Check { kOver, kJoining, kJoiningToVerify, kAgain };
-    struct Doubt {
-        bool asked_by_user = false;
-        std::optional<std::string> change{};
-    };
-
     /// Begins work that precedes joining the swarm, and shows the torrent as waiting for its check.
     void prepare(Work work);
 
     Work work_;
-    Check check_ = Check::kOver;
-    Doubt doubt_;
 };
 
 /// Runs a step of one torrent. What the step throws becomes that torrent's error, and nobody else's.

@@ -11,7 +11,7 @@ enum class CopyPriority {
     kNone,      ///< it is stopped, or has only some of the files
     kServe,     ///< it is complete
     kDownload,  ///< it starts from a complete copy if there is one, and serves those pieces
-    kCheck,     ///< that ends by itself, whereas a download may lack peers
+    kPublish,   ///< it is a new source, which has all pieces
     kFinish,    ///< its files are being flushed, renamed or moved
 };
 
@@ -20,8 +20,7 @@ CopyPriority priority_of(const Torrent& copy) {
     if (!copy.record.started || copy.trouble == TroubleKind::kLocal) return CopyPriority::kNone;
     if (copy.is<Flushing>() || (copy.complete() && !copy.is_delivered() && copy.transfer.is_joined()))
         return CopyPriority::kFinish;
-    if (copy.record.is_unverified() || (copy.is_source() && !copy.is_delivered()))
-        return CopyPriority::kCheck;
+    if (copy.is_source() && !copy.is_delivered()) return CopyPriority::kPublish;
     if (!copy.is_delivered()) return CopyPriority::kDownload;
     return copy.record.wants_all() ? CopyPriority::kServe : CopyPriority::kNone;
 }
@@ -46,7 +45,7 @@ bool TorrentCopies::defers_to_copy(Torrent& torrent, const manifest::Manifest* f
     const client::TorrentActivity joining = torrent.activity;
     if (facts != nullptr && torrent.watch && torrent.owns_place() && torrent.record.done_at != 0)
         torrent.show_idle(torrent.destination.wanted(*facts).total_size, parts_.clock());
-    else if (!torrent.record.is_unverified())
+    else
         torrent.activity.state = Torrent::State::kDownloading;
     if (priority_of(torrent) > priority_of(*joined)) {
         torrent.activity = joining;
@@ -61,7 +60,7 @@ bool TorrentCopies::defers_to_copy(Torrent& torrent, const manifest::Manifest* f
 void TorrentCopies::make_way_for(const Torrent& torrent) {
     Torrent* const joined = joined_copy(torrent);
     if (joined == nullptr) return;
-    if (joined->joining()) {
+    if (joined->joining) {
         // The session does not know the pieces yet.
         if (const auto stored = parts_.store.load(joined->number())) joined->record.have = stored->have;
     } else {
@@ -69,7 +68,6 @@ void TorrentCopies::make_way_for(const Torrent& torrent) {
     }
     auto watch = std::move(joined->watch);
     starter_.leave(*joined);
-    joined->end_joining();
     joined->watch = std::move(watch);
     if (joined->watch && joined->owns_place())
         joined->show_idle(joined->record.wants_all() ? joined->size : joined->activity.wanted,

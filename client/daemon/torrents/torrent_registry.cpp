@@ -318,7 +318,7 @@ const char* TorrentRegistry::reason_to_keep(const Torrent& torrent) const {
     if (record.is_displaced() || (!record.is_staged() && parts_.places.other_owner(torrent) != nullptr))
         return "another torrent uses it";
     if (torrent.watch && torrent.watch->has_other_version()) return "it has changed since it was verified";
-    return record.is_unverified() && !torrent.doubted_only_by_user()
+    return record.is_unverified() && !(torrent.is<Inspecting>() && torrent.inspection()->is_routine)
                ? "it may differ from the torrent's content"
                : nullptr;
 }

@@ -8,6 +8,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/metainfo/magnet.hpp"
+#include "client/receive/destination_check.hpp"
 #include "client/receive/staging/finish_move.hpp"
 #include "client/receive/staging/link_check.hpp"
 
@@ -105,7 +106,7 @@ bool TorrentStarter::join_waiting() {
     return true;
 }
 
-void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
+void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, bool inspected) {
     TorrentRecord& record = torrent.record;
     if (torrent.is<Queued>() || torrent.is<Standby>()) torrent.end_work();
     torrent.activity = {};
@@ -145,15 +146,21 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         facts = manifest::parse_manifest(manifest_bytes, record.name);
         take_facts(torrent, facts);
         if (!record.moving_to.empty()) return resume_move(torrent, facts);
-        if (torrent.earlier_source && !record.is_unverified())
-            return begin_source_check(torrent, manifest_bytes);
-        torrent.earlier_source.reset();
         spec.manifest = manifest_bytes;
         spec.read_manifest = parts_.store.manifest_reader(record.number);
         // Bits of other content say nothing about this one.
         if (record.have.size() == facts.piece_count) spec.have = record.have;
         spec.swarm_state = record.swarm_state;
-        const bool begun = parts_.places.inspect(torrent, facts, spec);
+        const bool begun = inspected || parts_.places.inspect(torrent, facts, spec);
+        if (record.is_unverified()) {
+            if (record.started) return inspect(torrent, {.match = torrent.match()});
+            torrent.activity.state = State::kCheckWaiting;
+            torrent.activity.paused = true;
+            return;
+        }
+        if (const auto link =
+                client::all_set(spec.have) ? std::nullopt : torrent.destination.find_link(facts))
+            throw client::link_error(*link);
         if (copies_.defers_to_copy(torrent, &facts)) return;
         // A copy may share its blocks with the older version, so what is needed shows only after it.
         const bool copies = starts_from_older(torrent, facts) ||
@@ -165,7 +172,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
         }
         if (record.needs_delivery())
             parts_.staging.open(torrent);
-        else if (!record.is_unverified())
+        else
             StagingPool::remove_leftovers(torrent);
         if (torrent.destination.has_staging() && !client::all_set(spec.have))
             torrent.destination.prepare(facts);
@@ -182,7 +189,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     await_check(torrent);
     if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
     if (need) parts_.space.promise(record.number, std::move(*need));
-    torrent.begin_joining(spec.check);
+    torrent.joining = torrent.has_metadata && !spec.check;
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
@@ -196,8 +203,35 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes) {
     if (record.started && !spec.dormant) parts_.web_seeds.begin(torrent);
 }
 
+void TorrentStarter::inspect(Torrent& torrent, Inspecting inspection) {
+    const std::string bytes = parts_.store.manifest(torrent.number()).value_or("");
+    client::BackgroundCheck::Work work = client::check_destination(
+        torrent.destination, bytes, manifest::parse_manifest(bytes, torrent.record.name));
+    if (const auto earlier = std::exchange(torrent.earlier_source, nullptr))
+        work = [earlier, bytes, root = torrent.destination.path(),
+                all = std::move(work)](const auto& progress) {
+            client::CheckResult result{
+                client::ContentWatch(manifest::parse_manifest(bytes, root.string()), root)};
+            result.pieces = client::verify_source(bytes, *earlier, root, progress);
+            return client::all_set(result.pieces) ? result : all(progress);
+        };
+    auto watch = std::move(torrent.watch);  // it tells damage from an edit
+    leave(torrent);
+    torrent.watch = std::move(watch);
+    torrent.destination.distrust();
+    torrent.forget_pieces();
+    torrent.clear_error();
+    torrent.reset_activity();
+    parts_.traffic.update(torrent);
+    parts_.saver.touch_soon(torrent);
+    inspection.check = std::make_unique<client::BackgroundCheck>(std::move(work));
+    torrent.begin_inspection(std::move(inspection));
+    parts_.queue.joined(torrent, parts_.queue.last_tick());
+    checking_.insert(torrent.number());
+}
+
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
-    if (!torrent.transfer.is_joined() && !torrent.is<Standby>()) return;
+    if (!torrent.transfer.is_joined() && !torrent.is<Standby>() && !torrent.is<Inspecting>()) return;
     end_run(torrent);
     torrent.transfer.leave(delete_content);
 }
@@ -211,7 +245,7 @@ void TorrentStarter::end_run(Torrent& torrent) {
     parts_.torrents.leave(torrent);
     torrent.end_run(parts_.clock());
     torrent.end_work();
-    torrent.end_doubt();
+    torrent.joining = false;
 }
 
 void TorrentStarter::forget_pieces(Torrent& torrent) {
@@ -247,10 +281,18 @@ void TorrentStarter::await_check(const Torrent& torrent) {
     if (torrent.transfer.check() != nullptr) checking_.insert(torrent.number());
 }
 
-void TorrentStarter::poll_checks() {
+void TorrentStarter::poll_checks(const std::function<void(Torrent&)>& inspected) {
     using Files = client::Transfer::Files;
+    client::BackgroundCheck::ended_event().take();
     for (const TorrentNumber number : std::exchange(checking_, {})) {
         Torrent* const torrent = parts_.torrents.find(number);
+        if (torrent != nullptr && torrent->is<Inspecting>()) {
+            if (torrent->inspection()->check->has_ended())
+                parts_.outcomes.guarded(*torrent, [&] { inspected(*torrent); });
+            else
+                checking_.insert(number);
+            continue;
+        }
         if (torrent == nullptr || torrent->transfer.check() == nullptr) continue;
         parts_.outcomes.guarded(*torrent, [&] {
             const Files files = torrent->is<Relocating>() ? Files::kHashing : torrent->transfer.poll_check();
@@ -309,14 +351,6 @@ client::EarlierRelease TorrentStarter::as_earlier(const Torrent& torrent) const 
     return earlier;
 }
 
-void TorrentStarter::prepare(Torrent& torrent, client::ReuseJob job) {
-    const auto prepared = std::make_shared<client::ReusedContent>();
-    jobs_.start(torrent.number(), [prepared, job = std::move(job)](const client::FileJobs::Stopped& stopped) {
-        *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
-    });
-    torrent.begin_copy(prepared);
-}
-
 void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& facts,
                                 const std::string& manifest) {
     torrent.transfer.leave();  // the job hashes the staged files too
@@ -336,19 +370,13 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
     } else if (record.may_replace() && parts_.settings.options().keep_old) {
         record.keep_old = true;  // the old version needs files of its own
     }
-    prepare(torrent, torrent.destination.reuse_job(manifest, facts, std::move(older)));
-}
-
-void TorrentStarter::begin_source_check(Torrent& torrent, const std::string& manifest) {
-    parts_.places.stamp_before_check(torrent);
-    prepare(torrent, [manifest, earlier = std::move(torrent.earlier_source),
-                      root = torrent.destination.path()](const auto& progress) {
-        client::ReusedContent checked;
-        std::vector<bool> good = client::verify_source(manifest, *earlier, root, progress);
-        // Without pieces it gets the ordinary check, which reports what differs.
-        if (client::all_set(good)) checked.held.pieces = std::move(good);
-        return checked;
-    });
+    const auto prepared = std::make_shared<client::ReusedContent>();
+    jobs_.start(torrent.number(),
+                [prepared, job = torrent.destination.reuse_job(manifest, facts, std::move(older))](
+                    const client::FileJobs::Stopped& stopped) {
+                    *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
+                });
+    torrent.begin_copy(prepared);
 }
 
 void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure) {
@@ -358,8 +386,6 @@ void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure)
     parts_.store.save(torrent.record);
     torrent.record.have = torrent.transfer.start_from(std::move(*prepared));
     join(torrent);
-    // Until the swarm reports, its publisher would take it for a download.
-    if (torrent.is_source()) torrent.activity.state = State::kCheckWaiting;
 }
 
 void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& facts) {

@@ -17,7 +17,8 @@ class TorrentStarter {
     explicit TorrentStarter(EngineParts& parts) : parts_(parts) {}
 
     /// A torrent that does not fit on its disk stays out of the swarm, with that as its error.
-    void join(Torrent& torrent, const std::string& manifest_bytes);
+    /// @param inspected  `record.have` is what an inspection has just found
+    void join(Torrent& torrent, const std::string& manifest_bytes, bool inspected = false);
     void join(Torrent& torrent) { join(torrent, parts_.store.manifest(torrent.number()).value_or("")); }
     /// The same, when the JoinQueue permits it.
     void join_in_turn(Torrent& torrent, const std::string& manifest_bytes);
@@ -27,6 +28,9 @@ class TorrentStarter {
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
     TorrentCopies& copies() { return copies_; }
+    /// Takes it out of the swarm, and reads its content at the final path. Nothing is written there
+    /// meanwhile.
+    void inspect(Torrent& torrent, Inspecting inspection);
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
     void forget_pieces(Torrent& torrent);
@@ -34,9 +38,10 @@ class TorrentStarter {
     bool repair_if_damaged(Torrent& torrent);
     /// Joins again without the pieces that another program has destroyed.
     void repair(Torrent& torrent);
-    /// Lets poll_checks() take the result of the torrent's StagedCheck, if it has one.
+    /// Lets poll_checks() take the result of the check of its staged pieces, if it has one.
     void await_check(const Torrent& torrent);
-    void poll_checks();
+    /// @param inspected  is called for each torrent whose inspection has ended
+    void poll_checks(const std::function<void(Torrent&)>& inspected);
     /// Downloads the torrent beside the other content in its place, starting from a copy of that.
     void begin_update(Torrent& torrent);
     /// Checks what a user has put at the final path of an unfinished download.
@@ -63,9 +68,6 @@ class TorrentStarter {
     [[nodiscard]] client::EarlierRelease as_earlier(const Torrent& torrent) const;
     void take_facts(Torrent& torrent, const manifest::Manifest& facts);
     void begin_copy(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest);
-    /// Makes the torrent Copying until `job` has run in the background.
-    void prepare(Torrent& torrent, client::ReuseJob job);
-    void begin_source_check(Torrent& torrent, const std::string& manifest);
     /// Continues a move that a kill interrupted. ContentMover::resumed_move_ended() takes the result.
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 

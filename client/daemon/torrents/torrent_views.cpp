@@ -17,6 +17,9 @@ constexpr std::int64_t kStalledSeconds = 300;
 
 TorrentState state_of(const Torrent& torrent) {
     const TorrentActivity& activity = torrent.activity;
+    if (const Inspecting* const inspection = torrent.inspection())
+        return inspection->check->progress().bytes_total > 0 ? TorrentState::kChecking
+                                                             : TorrentState::kCheckWaiting;
     // A check goes on while the torrent is paused, and is what the user waits for.
     if (activity.state == TorrentActivity::State::kChecking) return TorrentState::kChecking;
     if (activity.state == TorrentActivity::State::kCheckWaiting) return TorrentState::kCheckWaiting;
@@ -66,6 +69,11 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     view.displaced = torrent.record.is_displaced();
     view.state = state_of(torrent);
     view.check_progress = activity.check_progress;
+    if (const Inspecting* const inspection = torrent.inspection()) {
+        const manifest::CreateProgress read = inspection->check->progress();
+        view.check_progress =
+            static_cast<double>(read.bytes_done) / std::max(1.0, static_cast<double>(read.bytes_total));
+    }
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
     view.delivered = torrent.is_delivered();
@@ -94,9 +102,9 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
         }
     }
     view.trouble = torrent.trouble;
-    // The session does not check a stopped torrent.
-    view.check_failed =
-        torrent.record.is_unverified() && (torrent.trouble == TroubleKind::kLocal || !torrent.record.started);
+    // A stopped torrent is not read unless the user asks for that.
+    view.check_failed = torrent.record.is_unverified() && !torrent.is<Inspecting>() &&
+                        (torrent.trouble == TroubleKind::kLocal || !torrent.record.started);
     view.missing_space = torrent.missing_space;
     if (torrent.trouble == TroubleKind::kLocal)
         view.trouble_reason = torrent.trouble_reason;
@@ -134,17 +142,15 @@ std::vector<FileView> TorrentViews::files(TorrentNumber number) const {
     const auto facts = facts_of(store_, torrent);
     if (!facts) return files;
     const std::vector<std::uint64_t> progress = !torrent.transfer.is_joined()
-                                                    ? std::vector<std::uint64_t>{}
+                                                    ? client::verified_bytes(*facts, torrent.record.have)
                                                     : swarm_.file_progress(torrent.transfer.id());
     for_each_file(*facts, [&](std::uint32_t i, const manifest::FileEntry& entry) {
         FileView& file = files.emplace_back();
         file.path = facts->single_file ? facts->name : facts->name + "/" + entry.path;
         file.size = entry.size;
         file.wanted = torrent.record.wants(i);
-        if (i < progress.size())
-            file.have = progress[i];
-        else if (file.wanted && torrent.is_delivered())
-            file.have = file.size;
+        if (i < progress.size()) file.have = progress[i];
+        if (file.wanted && torrent.is_delivered()) file.have = file.size;
         if (file.wanted && i < torrent.record.file_choices.size())
             file.priority = static_cast<FilePriority>(torrent.record.file_choices[i]);
     });
@@ -206,6 +212,7 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
 
 std::vector<bool> TorrentViews::pieces(TorrentNumber number) const {
     const Torrent& torrent = torrents_.at(number);
+    if (torrent.record.have.size() == torrent.pieces) return torrent.record.have;
     if (!torrent.transfer.is_joined() || !torrent.has_metadata)
         return std::vector<bool>(torrent.pieces, torrent.is_delivered() && torrent.record.wants_all());
     return swarm_.have(torrent.transfer.id());

@@ -75,7 +75,7 @@ class Download {
     /// Joins the swarm with what an earlier run or an older version has.
     void begin_transfer(TimePoint now);
     void join_with_pieces(TimePoint now);
-    /// Takes the result of the StagedCheck, if it has ended.
+    /// Takes the result of the check of staged pieces, if it has ended.
     void poll_check(TimePoint now);
     /// Joins the swarm again without the pieces that another program has destroyed.
     void repair(TimePoint now, const std::string& what = "a file");

@@ -22,7 +22,10 @@ bool SeedAfterDownload::poll(const TorrentStatus& status, TimePoint now) {
     constexpr std::size_t kFilesPerPoll = 200;
     constexpr std::chrono::seconds kMaxAnnounceInterval{10};
     if (claim_.is_asked_to_leave()) return false;
-    if (const std::string sign = watch_->changed(kFilesPerPoll, false); !sign.empty()) verify(sign);
+    if (check_) poll_check();
+    if (const std::string sign = check_ ? "" : watch_->changed(kFilesPerPoll, false); !sign.empty())
+        verify(sign);
+    if (check_) return true;
     const SeedingGoals& goals = claim_.options().goals;
     const SwarmInSight peers = count_peers(status);
     const LingerRule rule(goals, duration_cast<milliseconds>(download_took_));
@@ -69,16 +72,26 @@ bool SeedAfterDownload::on_failed(const TorrentFailed& failure, TimePoint now) {
 }
 
 void SeedAfterDownload::verify(const std::string& sign) {
+    if (check_) return;
     swarm_.pause(torrent_);
-    const std::filesystem::path path = claim_.destination().path();
-    const manifest::Manifest wanted = claim_.destination().wanted(claim_.content().manifest);
-    watch_.emplace(wanted, path);  // first, so that it notices a write during the check
-    const std::string differs = difference(claim_.content().source.manifest, wanted, path,
-                                           manifest::Match::kBytes, claim_.checking());
-    if (!differs.empty())
-        throw Error(ExitCode::kMismatch, path.string(),
-                    fmt::format("changed while it was being seeded: {}, {}", sign, differs),
+    change_ = sign;
+    const Destination& destination = claim_.destination();
+    check_.emplace(recheck_served(claim_.content().source.manifest,
+                                  destination.wanted(claim_.content().manifest), destination.path()));
+}
+
+void SeedAfterDownload::poll_check() {
+    if (!check_->has_ended()) {
+        claim_.checking()(check_->progress());
+        return;
+    }
+    CheckResult result = check_->take();
+    check_.reset();
+    if (!result.differs.empty())
+        throw Error(ExitCode::kMismatch, claim_.destination().path().string(),
+                    fmt::format("changed while it was being seeded: {}, {}", change_, result.differs),
                     "create a new torrent, or restore the original content");
+    watch_ = std::move(result.stamps);
     swarm_.retry(torrent_);
 }
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "client/content/content_watch.hpp"
+#include "client/content/background_check.hpp"
 #include "client/receive/download/download_claim.hpp"
 #include "client/swarm/swarm.hpp"
 
@@ -30,6 +30,7 @@ class SeedAfterDownload {
     [[nodiscard]] SwarmInSight count_peers(const TorrentStatus& status);
     /// Hashes the content again, because it shows this sign of a change.
     void verify(const std::string& sign);
+    void poll_check();
 
     Swarm& swarm_;
     DownloadClaim& claim_;
@@ -42,6 +43,8 @@ class SeedAfterDownload {
     /// It begins short, because the hosts of a swarm finish together, and doubles with each announce.
     std::chrono::seconds announce_after_{2};
     std::optional<ContentWatch> watch_;
+    std::optional<BackgroundCheck> check_;
+    std::string change_;  ///< the reason for that check
     std::optional<TimePoint> first_retry_;
 };
 

@@ -154,13 +154,6 @@ std::vector<StripeView> StripeSessions::views() const {
     });
 }
 
-void StripeSessions::stop(const lt::torrent_handle& torrent) {
-    context_->main->post([registry = registry_, torrent](auto&, auto&) {
-        for (const auto& striped : registry->torrents())
-            if (striped->torrent() == torrent) striped->stop();
-    });
-}
-
 void StripeSessions::set_ip_filter(const lt::ip_filter& filter) {
     for (const auto& one : sessions_) one->session.set_ip_filter(filter);
 }

@@ -44,8 +44,6 @@ class StripeSessions {
     void count_payload() const;
     /// Does the same, and returns the torrents that run stripes or have done so.
     [[nodiscard]] std::vector<StripeView> views() const;
-    /// Ends a torrent's stripes without waiting for the next tick.
-    void stop(const lt::torrent_handle& torrent);
     void set_ip_filter(const lt::ip_filter& filter);
 
     /// Call this several times a second. It divides the limits between the sessions that are in use.

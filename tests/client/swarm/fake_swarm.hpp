@@ -78,11 +78,6 @@ class FakeSwarm : public Swarm {
         called("retry", id);
         torrents.at(id).paused = false;
     }
-    void hold(TorrentId id) override { called("hold", id); }
-    void retry_held(TorrentId id) override {
-        called("retry held", id);
-        torrents.at(id).paused = false;
-    }
     void put_item(const std::string&) override {}
     void get_item(const std::string&, const std::string&) override {}
     void tell_peers(const std::map<std::string, std::vector<std::string>>&) override {}
@@ -90,7 +85,6 @@ class FakeSwarm : public Swarm {
     void limit(TorrentId, std::uint64_t, std::uint64_t, int) override {}
     void limit_peers(TorrentId, int) override {}
     void limit_session(std::uint64_t, std::uint64_t, int) override {}
-    void recheck(TorrentId id) override { called("recheck", id); }
     void move(TorrentId id, const std::filesystem::path& folder) override {
         called("move", id, " " + folder.string());
     }

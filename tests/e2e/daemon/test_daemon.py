@@ -43,9 +43,9 @@ class Daemon(DaemonTest):
         self.remote(daemon, "-t", "1", "-S")
         self.assertRegex(self.remote(daemon, "-l"), r"\n +1 +100% .* Stopped +content\.bin\n")
         self.remote(daemon, "-t", "1", "-v")
-        wait_until(lambda: "Percent Done: 100%" not in self.remote(daemon, "-t", "1", "-i"), "a check that waits for the start")
+        wait_until(lambda: re.search(r"\n +1 +100% .* Stopped +content\.bin\n", self.remote(daemon, "-l")), "the check of a stopped torrent")
         self.remote(daemon, "-t", "1", "-s")
-        wait_until(lambda: "Percent Done: 100%" in self.remote(daemon, "-t", "1", "-i"), "the check of a started torrent")
+        wait_until(lambda: "Stopped" not in self.remote(daemon, "-l"), "it is started")
 
         self.remote(daemon, "-t", "1", "-d", "300", "-u", "200", "-sr", "1.5", "-pr", "7", "-L", "one,two")
         info = self.remote(daemon, "-t", "1", "-i")

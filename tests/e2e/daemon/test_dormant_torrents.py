@@ -101,7 +101,6 @@ class DormantTorrents(DaemonTest):
     def test_it_is_verified_moved_and_removed(self):
         daemon = self.dormant()
         self.shoal(daemon, "verify", "1")
-        daemon.wait_for(BACK)
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it was verified")
         wait_until(lambda: daemon.output().count(DORMANT) == 2, "it is put aside again")
         moved = self.folder / "moved"

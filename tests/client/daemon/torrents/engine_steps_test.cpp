@@ -12,8 +12,10 @@
 #include <vector>
 
 #include "client/daemon/torrents/swarm_engine.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/text/hex.hpp"
 #include "tests/client/swarm/fake_swarm.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -31,13 +33,18 @@ using ::testing::ThrowsMessage;
 
 constexpr std::size_t kFileBytes = 16384;
 
+std::string hash_of(char filling) {
+    const auto digest = from_hex<20>(sha1_hex(std::string(kFileBytes, filling))).value();
+    return {digest.begin(), digest.end()};
+}
+
 /// A folder "show" with the files a and b, a piece each.
 /// @param source  makes another torrent of it
 /// @param name    of four letters
 std::string manifest(const std::string& source = "one", const std::string& name = "show") {
     const std::string length = "d6:lengthi" + std::to_string(kFileBytes) + "e4:pathl1:";
     return "d4:infod5:filesl" + length + "aee" + length + "bee" + "e4:name4:" + name +
-           "12:piece lengthi16384e6:pieces40:" + std::string(40, 'x') + "6:source" +
+           "12:piece lengthi16384e6:pieces40:" + hash_of('a') + hash_of('b') + "6:source" +
            std::to_string(source.size()) + ":" + source + "ee";
 }
 
@@ -101,11 +108,26 @@ class EngineSteps : public ::testing::Test {
         engine_->handle(client::Finished{id});
         flush(id);
     }
+    bool is_inspected(TorrentNumber number) {
+        const TorrentState state = engine_->view(number).state;
+        return state == TorrentState::kChecking || state == TorrentState::kCheckWaiting;
+    }
+    /// Lets the engine take the result of the inspection that is running.
+    void end_inspection() {
+        pollfd ended{engine_->file_descriptors()[2], POLLIN, 0};
+        ASSERT_EQ(::poll(&ended, 1, 60'000), 1);
+        engine_->join_next();
+    }
+    void end_inspections(TorrentNumber number) {
+        ASSERT_TRUE(is_inspected(number));
+        while (is_inspected(number) && !HasFatalFailure()) end_inspection();
+    }
     /// Both files are where the swarm looks for them.
     void expect_content() {
-        // A move goes on in the background after a kill.
-        pollfd moved{engine_->file_descriptors()[0], POLLIN, 0};
-        while (swarm_->torrents.empty() && ::poll(&moved, 1, 60'000) == 1) engine_->join_next();
+        // A move or an inspection goes on in the background after a kill.
+        const auto wakes = engine_->file_descriptors();
+        std::array<pollfd, 2> ended{{{wakes[0], POLLIN, 0}, {wakes[2], POLLIN, 0}}};
+        while (swarm_->torrents.empty() && ::poll(ended.data(), 2, 60'000) > 0) engine_->join_next();
         ASSERT_EQ(swarm_->torrents.size(), 1u);
         const std::filesystem::path folder = swarm_->torrents.begin()->second.spec.folder / "show";
         EXPECT_EQ(read_file(folder / "a", 1 << 20), std::string(kFileBytes, 'a'));
@@ -164,9 +186,7 @@ TEST_F(EngineSteps, NoticeAWriteRightAfterTheRename) {
     last_write_time(file, delivered_at + std::chrono::seconds(1));
     engine_->handle(client::ContentMoved{1, downloads_});
     engine_->tick();
-    EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting);
-    engine_->handle(client::ContentChecked{1});
-    say(1, client::TorrentActivity::State::kDownloading);
+    end_inspections(number);
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("show/b was written to"));
     EXPECT_EQ(read_file(file, 1 << 20), std::string(kFileBytes, 'x'));
 }
@@ -179,11 +199,11 @@ TEST_F(EngineSteps, NoticeAWriteDuringACheck) {
     const auto touch = [&] { last_write_time(file, last_write_time(file) + std::chrono::seconds(1)); };
     touch();
     engine_->tick();
+    pollfd read{engine_->file_descriptors()[2], POLLIN, 0};
+    ASSERT_EQ(::poll(&read, 1, 60'000), 1);
     touch();
-    swarm_->calls.clear();
-    engine_->handle(client::ContentChecked{1});
-    say(1, client::TorrentActivity::State::kFinished);
-    EXPECT_THAT(swarm_->calls, Contains("recheck 1"));
+    engine_->join_next();
+    EXPECT_TRUE(is_inspected(number));
     EXPECT_FALSE(engine_->view(number).delivered);
 }
 
@@ -223,12 +243,12 @@ TEST_F(EngineSteps, RepairAModeThatWasVerifiedWhileItsChangeWasBeingChecked) {
     last_write_time(file, last_write_time(file) + std::chrono::seconds(1));
     engine_->tick();
     engine_->verify(number);
-    engine_->handle(client::ContentChecked{1});
-    // The session reports the end of the check, and then the pause.
-    for (int report = 0; report < 2; ++report) say(1, client::TorrentActivity::State::kFinished);
+    end_inspections(number);
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("should be executable"));
     engine_->start(number);
-    EXPECT_FALSE(swarm_->torrents.contains(1)) << "the repair downloads into a staging directory";
+    EXPECT_TRUE(
+        std::filesystem::exists(client::StagingFolder(downloads_, engine_->view(number).hash).folder()))
+        << "the repair downloads into a staging directory";
 }
 
 TEST_F(EngineSteps, SaveNothingOfATorrentThatComesBackAsItWas) {
@@ -405,17 +425,43 @@ TEST_F(EngineSteps, StartDuringADeliveryWithoutTakingItsLinkForTheUsers) {
     expect_content();
 }
 
-TEST_F(EngineSteps, VerifyOnceTheSwarmHasLooked) {
+TEST_F(EngineSteps, HaveTheSwarmHashAnUnfinishedDownloadThatIsVerified) {
     const TorrentNumber number = add();
+    store_files(swarm_->torrents.at(1), "show");
     engine_->verify(number);
-    EXPECT_THAT(swarm_->calls, Not(Contains("recheck 1"))) << "it would ignore that";
-    say(1, client::TorrentActivity::State::kDownloading);
-    EXPECT_THAT(swarm_->calls, Contains("recheck 1"));
-    say(1, client::TorrentActivity::State::kDownloading);
-    EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting) << "this is from before the check";
-    engine_->handle(client::ContentChecked{1});
-    say(1, client::TorrentActivity::State::kDownloading);
+    ASSERT_THAT(swarm_->torrents, testing::SizeIs(1));
+    EXPECT_TRUE(swarm_->torrents.at(2).spec.check);
+    EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting);
+    say(2, client::TorrentActivity::State::kDownloading);
     EXPECT_EQ(engine_->view(number).state, TorrentState::kDownloading);
+}
+
+TEST_F(EngineSteps, ServeAnotherCopyWhileOneIsInspected) {
+    AddRequest request;
+    request.manifest = manifest();
+    request.role = TorrentRole::kRelease;
+    std::vector<TorrentNumber> copies;
+    for (const char* channel : {"one", "two"}) {
+        request.folder = downloads_ / channel;
+        std::filesystem::create_directories(downloads_ / channel / "show");
+        for (const char file : {'a', 'b'})
+            std::ofstream(downloads_ / channel / "show" / std::string(1, file))
+                << std::string(kFileBytes, file);
+        copies.push_back(engine_->add(request).number);
+        end_inspections(copies.back());
+        const client::TorrentId id = swarm_->torrents.rbegin()->first;
+        swarm_->torrents.at(id).have = {true, true};
+        say(id, client::TorrentActivity::State::kFinished);
+        engine_->handle(client::Finished{id});
+        flush(id);
+    }
+    ASSERT_EQ(swarm_->torrents.begin()->second.spec.folder, downloads_ / "two");
+    std::filesystem::resize_file(downloads_ / "two/show/a", 1);
+    engine_->verify(copies.back());
+    engine_->join_next();
+    ASSERT_THAT(swarm_->torrents, testing::SizeIs(1));
+    EXPECT_EQ(swarm_->torrents.begin()->second.spec.folder, downloads_ / "one");
+    EXPECT_THAT(swarm_->torrents.begin()->second.spec.have, ElementsAre(true, true));
 }
 
 TEST_F(EngineSteps, VerifyTheDeliveredTreeIfAskedDuringTheDelivery) {
@@ -424,11 +470,9 @@ TEST_F(EngineSteps, VerifyTheDeliveredTreeIfAskedDuringTheDelivery) {
     std::filesystem::remove(downloads_ / "show/b");
     engine_->verify(number);
     EXPECT_EQ(engine_->view(number).state, TorrentState::kCheckWaiting);
-    EXPECT_THAT(swarm_->calls, Not(Contains("recheck 1")));
+    EXPECT_TRUE(swarm_->torrents.contains(1));
     engine_->handle(client::ContentMoved{1, downloads_});
-    EXPECT_THAT(swarm_->calls, Contains("recheck 1"));
-    engine_->handle(client::ContentChecked{1});
-    say(1, client::TorrentActivity::State::kFinished);
+    end_inspections(number);
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("b is missing"));
 }
 
@@ -442,8 +486,7 @@ TEST_F(EngineSteps, VerifyTheWholeTreeIfAskedWhileAChangeIsChecked) {
     std::filesystem::permissions(downloads_ / "show/a", std::filesystem::perms::owner_read);
     engine_->handle(client::TorrentFailed{1, "a", 0, "was touched", true});
     engine_->verify(number);
-    engine_->handle(client::ContentChecked{1});
-    say(1, client::TorrentActivity::State::kFinished);
+    end_inspections(number);
     EXPECT_THAT(engine_->view(number).trouble_text, HasSubstr("a should be executable"));
 }
 
@@ -455,20 +498,21 @@ TEST_F(EngineSteps, NeverAllowADownloadWhenATorrentIsResumedDuringItsVerificatio
     engine_->stop(number);
     swarm_->calls.clear();
     engine_->start(number);
-    EXPECT_THAT(swarm_->calls, ElementsAre("retry held 1"));
+    EXPECT_THAT(swarm_->calls, IsEmpty());
+    EXPECT_THAT(swarm_->torrents, IsEmpty());
 }
 
 TEST_F(EngineSteps, StopTheTorrentThatLibtorrentThrowsOfAndNoOther) {
     const TorrentNumber one = add("one");
     const TorrentNumber two = add("two");
     swarm_->on_call = [](const std::string& call) {
-        if (call == "recheck 1") throw std::runtime_error("invalid torrent handle used");
+        if (call == "pause 1") throw std::runtime_error("invalid torrent handle used");
     };
-    for (const TorrentNumber number : {one, two}) engine_->verify(number);
     for (const client::TorrentId id : {1u, 2u}) say(id, client::TorrentActivity::State::kDownloading);
+    engine_->pause_downloads();
     EXPECT_EQ(engine_->view(one).trouble, TroubleKind::kLocal);
     EXPECT_EQ(engine_->view(two).trouble, TroubleKind::kNone);
-    EXPECT_THAT(swarm_->calls, Contains("recheck 2"));
+    EXPECT_THAT(swarm_->calls, Contains("pause 2"));
 }
 
 TEST_F(EngineSteps, LetSomeJoinTheSwarmAndTheOthersInTheirTurn) {

@@ -108,6 +108,9 @@ class SwarmEngineTest : public ::testing::Test {
         return number;
     }
     static bool in_trouble(const TorrentView& torrent) { return torrent.trouble == TroubleKind::kLocal; }
+    static bool is_inspected(const TorrentView& torrent) {
+        return torrent.state == TorrentState::kCheckWaiting || torrent.state == TorrentState::kChecking;
+    }
     static bool is_seeding(const TorrentView& torrent) {
         return torrent.state == TorrentState::kSeeding && torrent.done_at != 0;
     }

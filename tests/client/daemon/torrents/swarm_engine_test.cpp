@@ -23,7 +23,7 @@ TEST_F(SwarmEngineTest, BelievesWhatIsSavedUntilToldToVerify) {
     ASSERT_TRUE(
         wait_until([](const TorrentView& torrent) { return torrent.state == TorrentState::kSeeding; }));
     engine_.verify(kTorrent);
-    EXPECT_EQ(engine_.view(kTorrent).state, TorrentState::kCheckWaiting);
+    EXPECT_TRUE(is_inspected(engine_.view(kTorrent)));
     EXPECT_TRUE(wait_until([](const TorrentView& torrent) { return torrent.left == kPieceBytes; }));
 }
 
@@ -36,8 +36,7 @@ TEST_F(SwarmEngineTest, ReadsAgainAfterAPowerFailureWhatMayNotHaveBeenWrittenOut
             *swarm_, store_, options, [] { return std::int64_t{1'800'000'000}; }, [] { return WeekTime{}; });
         save_record_of_damaged_content(lately ? 1'000'000 - 30 : 1'000'000 - 3'600);
         engine.load();
-        const auto state = engine.view(kTorrent).state;
-        EXPECT_EQ(state == TorrentState::kCheckWaiting, lately);
+        EXPECT_EQ(is_inspected(engine.view(kTorrent)), lately);
         EXPECT_EQ(store_.load_session().boot, "this boot");
         engine.end_session();
         EXPECT_EQ(store_.load_session().boot, "");
@@ -56,7 +55,7 @@ TEST_F(SwarmEngineTest, AssumesAPowerFailureAfterAKillIfTheBootIsUnknown) {
     start();
     save_record_of_damaged_content(1'000'000 - 30);
     const auto engine = start();
-    EXPECT_EQ(engine->view(kTorrent).state, TorrentState::kCheckWaiting);
+    EXPECT_TRUE(is_inspected(engine->view(kTorrent)));
     engine->remove(kTorrent, false);
 }
 
@@ -69,7 +68,7 @@ TEST_F(SwarmEngineTest, BelievesWhatIsSavedAfterAKillOrAGoodEnd) {
             *swarm_, store_, options, [] { return std::int64_t{1'800'000'000}; }, [] { return WeekTime{}; });
         save_record_of_damaged_content(1'000'000 - 30);
         engine.load();
-        EXPECT_NE(engine.view(kTorrent).state, TorrentState::kCheckWaiting) << before;
+        EXPECT_FALSE(is_inspected(engine.view(kTorrent))) << before;
         engine.remove(kTorrent, false);
     }
 }
@@ -77,7 +76,7 @@ TEST_F(SwarmEngineTest, BelievesWhatIsSavedAfterAKillOrAGoodEnd) {
 TEST_F(SwarmEngineTest, RemovesItsContentAlsoWhileThatIsVerified) {
     const TorrentNumber number = add_complete();
     engine_.verify(number);
-    ASSERT_EQ(engine_.view(number).state, TorrentState::kCheckWaiting);
+    ASSERT_TRUE(is_inspected(engine_.view(number)));
     engine_.remove(number, true);
     EXPECT_TRUE(wait_until_gone(downloads_ / "content"));
 }
@@ -95,18 +94,15 @@ TEST_F(SwarmEngineTest, KeepsContentThatACheckFoundToBeSomebodyElses) {
 TEST_F(SwarmEngineTest, VerifiesATorrentThatTheSwarmIsStillTakingIn) {
     load(true);
     engine_.verify(kTorrent);
-    EXPECT_EQ(engine_.view(kTorrent).state, TorrentState::kCheckWaiting);
+    EXPECT_TRUE(is_inspected(engine_.view(kTorrent)));
     EXPECT_TRUE(wait_until(in_trouble));  // what is there now may be somebody's, and stays
     EXPECT_EQ(engine_.view(kTorrent).left, kPieceBytes);
     EXPECT_EQ(content()[kDamagedAt], '!');
 }
 
-TEST_F(SwarmEngineTest, VerifiesAStoppedTorrentOnceItIsStarted) {
+TEST_F(SwarmEngineTest, VerifiesAStoppedTorrent) {
     load(false);
     engine_.verify(kTorrent);
-    ASSERT_TRUE(
-        wait_until([](const TorrentView& torrent) { return torrent.state == TorrentState::kChecking; }));
-    engine_.start(kTorrent);
     EXPECT_TRUE(wait_until([](const TorrentView& torrent) { return torrent.left == kPieceBytes; }));
 }
 

@@ -74,27 +74,11 @@ TEST(Torrent, ADeliveryEndsWithItsLastFileAndRemembersNewChoices) {
     EXPECT_TRUE(std::get<Delivering>(torrent.end_work()).choices_changed);
 }
 
-TEST(Torrent, ADeferredCheckOutlastsTheEndOfAnEarlierOne) {
-    Torrent torrent;
-    torrent.has_metadata = true;
-    torrent.begin_joining(false);
-    torrent.defer_recheck();
-    torrent.end_recheck();
-    EXPECT_TRUE(torrent.joining());
-    EXPECT_TRUE(torrent.end_joining());
-    EXPECT_FALSE(torrent.joining());
-}
-
-TEST(Torrent, TheUserStillAwaitsTheResultAfterAChangeIsNoticed) {
+TEST(Torrent, IsComparedMoreStrictlyIfTheUserAsks) {
     Torrent torrent;
     torrent.record.done_at = 1;
-    torrent.doubt_for_user();
-    EXPECT_TRUE(torrent.doubted_only_by_user());
-    torrent.doubt_after_change("a is missing");
-    EXPECT_FALSE(torrent.doubted_only_by_user());
-    EXPECT_EQ(torrent.match(), manifest::Match::kTree);
-    EXPECT_EQ(torrent.end_doubt(), "a is missing");
     EXPECT_EQ(torrent.match(), manifest::Match::kBytes);
+    EXPECT_EQ(torrent.match(true), manifest::Match::kTree);
 }
 
 }  // namespace

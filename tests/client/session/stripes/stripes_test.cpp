@@ -143,7 +143,7 @@ TEST_F(Stripes, PassTheirPiecesToAHostWithOneThreadAndTakeItsPieces) {
     for (const Host* const host : {&striped, &single, &last}) expect_complete(*host);
 }
 
-TEST_F(Stripes, EndWithAPauseAndReturnAfterARecheck) {
+TEST_F(Stripes, EndWithAPauseAndReturnAfterIt) {
     const Host& seed = start(4, {}, 10 * kSlow);
     const Host& leecher = start(4, {seed.address});
     ASSERT_TRUE(drive([&] { return uses_stripes(leecher, seed) && status(leecher).pieces_have > 4; }));
@@ -151,7 +151,6 @@ TEST_F(Stripes, EndWithAPauseAndReturnAfterARecheck) {
     ASSERT_TRUE(drive([&] { return status(seed).peers == 0; }));
     seed.swarm->limit_session(0, kSlow, 100);
     leecher.swarm->retry(leecher.torrent);
-    leecher.swarm->recheck(leecher.torrent);
     ASSERT_TRUE(drive([&] { return uses_stripes(leecher, seed); }));
     seed.swarm->limit_session(0, 0, 100);
     expect_complete(leecher);
