@@ -1,3 +1,4 @@
+#include "client/channels/publish/named_release.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/output/print.hpp"
@@ -51,6 +52,9 @@ void print_added(const remote::Added& added, const std::string& prefix) {
 void run_add(const AddCommand& options) {
     remote::AddOptions add = options.add;
     add.torrents = listed_torrents(options.torrents, options.list);
+    for (const std::string& torrent : add.torrents)
+        if (auto manifest = manifest_named(torrent, FleetAccess(), print_warning))
+            add.manifests[torrent] = std::move(*manifest);
     const bool single = add.torrents.size() == 1;
     json list = json::array();
     std::size_t failed = 0;
@@ -88,9 +92,10 @@ void run_add(const AddCommand& options) {
 
 void setup_add(CLI::App& app) {
     auto [command, options] = add_command(app, "add", "Add torrents to the daemon", run_add);
-    command.add_option("TORRENT", options.torrents,
-                       "A .torrent file, URL or magnet link; also a directory of .torrent files. Files are "
-                       "read on this host, and the daemon fetches URLs");
+    command.add_option(
+        "TORRENT", options.torrents,
+        "A .torrent file, URL, magnet link or CHANNEL@N; also a directory of .torrent files. Files are "
+        "read on this host, and the daemon fetches URLs");
     add_torrent_list_options(command, options.list);
     add_torrent_options(command, options.add);
     add_rpc_options(command, options.rpc, options.json);

@@ -1,9 +1,13 @@
 #include <ctime>
 
+#include <fmt/ranges.h>
+#include "client/channels/publish/assign.hpp"
 #include "client/channels/publish/channel_root.hpp"
 #include "client/channels/publish/current_release.hpp"
 #include "client/channels/publish/fleet_channels.hpp"
 #include "client/channels/publish/follow_request.hpp"
+#include "client/channels/publish/named_release.hpp"
+#include "client/channels/publish/release_diff.hpp"
 #include "client/channels/publish/renew.hpp"
 #include "client/channels/tracker_api/channel_trackers.hpp"
 #include "client/channels/tracker_api/tracker_json.hpp"
@@ -16,6 +20,7 @@
 #include "common/posix/secret_file.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
+#include "common/text/units.hpp"
 #include "manifest/private_paths.hpp"
 
 namespace shoal::client {
@@ -33,6 +38,7 @@ struct ChannelOptions {
     std::vector<fs::path> keys;
     fs::path content;
     std::string host;
+    std::vector<std::string> labels;
     remote::RpcTargets rpc;
     bool json = false;
 };
@@ -195,14 +201,45 @@ void run_channel_remove(const ChannelOptions& options) {
     fmt::print("removed {} from its trackers; followers keep their releases\n", root.name);
 }
 
+void run_assign(const ChannelOptions& options) {
+    if (options.labels.empty())
+        throw Error(ExitCode::kUsage, "--label is required",
+                    "pass '' to withdraw the channel from all hosts");
+    RootOptions root = options.root;
+    root.hosts = parse_host_rules(options.labels);
+    const std::string token = token_of(options);
+    const channel::Root before = load_newest_channel(root.name, root.fleet, print_warning).root.root;
+    if (const auto current = ChannelTrackers(before, root.fleet, token, print_warning).current())
+        require_matching_files(*root.hosts, current->manifest);
+    const AssignedHosts hosts = assign_channel(root, token, print_warning);
+    if (options.json)
+        return print_json(
+            json{{"name", before.name}, {"hosts", hosts.following}, {"missing", hosts.missing}});
+    if (root.hosts->empty()) return fmt::print("{} is assigned to no label\n", before.name);
+    fmt::print("{} is assigned to {}\n", before.name, count_of(hosts.following.size(), "reporting host"));
+}
+
+void run_diff(const ChannelOptions& options) {
+    const ReleaseReference older = ReleaseReference::of_channel(options.root.name);
+    const ReleaseReference newer =
+        ReleaseReference::of_channel(options.host.empty() ? older.channel : options.host);
+    const auto manifest_of = [&](const ReleaseReference& release) {
+        return fetch_release(release, options.root.fleet, print_warning, token_of(options)).package.manifest;
+    };
+    print_changes(compare_releases(manifest_of(older), manifest_of(newer)), options.json);
+}
+
 void run_channel(const ChannelOptions& options) {
     if (options.action == "list") return read_tracker_json("the tracker", [&] { run_channel_list(options); });
     if (options.root.name.empty())
         throw Error(ExitCode::kUsage, "NAME is required",
                     fmt::format("see 'shoal channel {} --help'", options.action));
     if (options.action == "forget") return read_tracker_json("the tracker", [&] { run_forget(options); });
+    if (options.action == "diff") return run_diff(options);
     if (!options.host.empty())
         throw Error(ExitCode::kUsage, options.host, "unexpected argument", "only 'forget' takes a host");
+    if (options.action == "assign") return run_assign(options);
+    if (!options.labels.empty()) throw Error(ExitCode::kUsage, "--label", "only 'assign' takes it");
     if (options.action == "set") return run_set(options);
     if (options.action == "renew") return run_renew(options);
     if (options.action == "remove") return run_channel_remove(options);
@@ -252,6 +289,20 @@ std::vector<ActionHelp> channel_actions() {
              {"--keep", "--expires", "--root", "--token-file", "--json"},
              {},
              "shoal channel set camera/latest --keep 10"},
+            {"assign",
+             "Make the hosts with certain labels follow a channel",
+             "CHANNEL",
+             file,
+             {"--label", "--root", "--token-file", "--json"},
+             {},
+             "shoal channel assign llm/prod --label gpu --label 'edge=*.json,small-*'"},
+            {"diff",
+             "List the files that differ between two releases",
+             "CHANNEL@N",
+             "The older release; the newer one follows it, and is the channel's latest by default",
+             {"--token-file", "--json"},
+             {},
+             "shoal channel diff llm/prod@3 llm/staging@7"},
             {"renew",
              "Extend the validity of the current release, and of the root",
              "CHANNEL",
@@ -339,7 +390,11 @@ void setup_channel(CLI::App& app) {
         "NAME", options.root.name,
         "The channel's name, such as camera/latest, or its file; 'create' takes only a name, and "
         "'import' takes a bundle. 'list' takes an optional prefix");
-    command.add_option("HOST", options.host, "The name or id of the host that 'forget' removes");
+    command.add_option("HOST", options.host,
+                       "The name or id of the host that 'forget' removes, or the second release of 'diff'");
+    add_value(command, "--label", options.labels, "LABEL",
+              "The hosts with this label follow the channel; repeatable, and the others stop. "
+              "LABEL=GLOB,GLOB gives them only those files, and '' assigns it to no host");
     add_value(command, "--root", options.root.roots, "FILE",
               "Secret root key that signs the channel file; repeatable. With 'create', pass the public key "
               "of a signer who will run 'sign' later");

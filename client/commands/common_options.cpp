@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "client/channels/publish/named_release.hpp"
 #include "client/swarm/network_threads.hpp"
 #include "common/base/error.hpp"
 #include "common/cli/options.hpp"
@@ -200,6 +201,12 @@ CLI::Option* add_peers_from(CLI::App& command, std::vector<IpNetwork>& networks,
     return command.add_option_function<std::vector<std::string>>("--peers-from", parse, help)
         ->type_name("CIDR")
         ->allow_extra_args(false);
+}
+
+TorrentSource load_torrent(const std::string& torrent, const FleetAccess& fleet, Job& job) {
+    if (auto manifest = manifest_named(torrent, fleet, job.warn()))
+        return {torrent, std::move(*manifest), {}};
+    return load_source(torrent, fleet.authorizer(), [&job] { return job.stop.requested(); });
 }
 
 }  // namespace shoal::client

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "client/fleet/fleet_access.hpp"
+#include "client/metainfo/torrent_source.hpp"
+#include "client/output/report.hpp"
 #include "client/swarm/session_profile.hpp"
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
@@ -49,5 +51,8 @@ SessionProfile session_profile(const CommonOptions& options, bool origin);
 webseed::Rules web_seed_rules(const SessionProfile& profile);
 
 CLI::Option* add_peers_from(CLI::App& command, std::vector<IpNetwork>& networks, const std::string& help);
+
+/// Like load_source(), and also takes CHANNEL@N.
+TorrentSource load_torrent(const std::string& torrent, const FleetAccess& fleet, Job& job);
 
 }  // namespace shoal::client

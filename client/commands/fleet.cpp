@@ -81,6 +81,7 @@ void run_join(const FleetOptions& options) {
     command.request.torrents = options.torrents;
     command.request.wait = options.wait;
     command.follow.labels = options.add.labels;
+    command.follow.files = options.add.files;
     if (options.command->count("--parallel") > 0) command.launch.push.parallel = options.hosts.parallel;
     run_through_logins(command, options.hosts, options.json);
 }
@@ -209,8 +210,8 @@ std::vector<ActionHelp> fleet_actions() {
          {"--hosts", "--delete-content", "--stop-tracker", "--dir", "--sudo", "--ssh-option", "--json"},
          login,
          "shoal fleet leave --hosts gpu7 --delete-content"});
-    login.insert(login.end(), {"--to", "--place", "--check", "--on-switch", "--health", "--health-interval",
-                               "--hook-timeout", "--site"});
+    login.insert(login.end(), {"--to", "--files", "--place", "--check", "--on-switch", "--health",
+                               "--health-interval", "--hook-timeout", "--site"});
     actions.insert(
         actions.end() - 1,
         {"join",

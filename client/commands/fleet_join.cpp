@@ -50,7 +50,7 @@ void check_join_options(const JoinCommand& command, const FleetAccess& fleet) {
 }
 
 join::FollowSettings settings_of(const FollowOptions& options) {
-    join::FollowSettings settings{options.to, options.place, options.labels, {}, {}};
+    join::FollowSettings settings{options.to, options.place, options.files, {}, {}};
     for (const auto& [name, hook] :
          {std::pair{"check", options.check}, {"on-switch", options.on_switch}, {"health", options.health}})
         if (hook) settings.hooks[name] = *hook;
@@ -170,6 +170,7 @@ void run_through_logins(JoinCommand command, const remote::FleetHosts& hosts, bo
     const FleetAccess& fleet = hosts.fleet;
     join::HostRequest& request = command.request;
     request.follow = settings_of(command.follow);
+    request.labels = command.follow.labels;
     check_join_options(command, fleet);
     request.fleet_file = read_file(fleet.path(), 1 << 20);
     request.origin = machine_name();

@@ -1,3 +1,4 @@
+#include <fmt/ranges.h>
 #include "client/channels/publish/channel_file.hpp"
 #include "client/channels/publish/follow_request.hpp"
 #include "client/commands/commands.hpp"
@@ -16,7 +17,22 @@ struct FollowCommand : FollowOptions {
     bool delete_content = false;
 };
 
+void set_host_labels(const FollowCommand& options) {
+    std::vector<std::string> labels = options.labels;
+    if (labels == std::vector<std::string>{""}) labels.clear();
+    const json request{{"labels", labels}};
+    const auto replies =
+        ask_daemons(options.rpc, [&](remote::Rpc& client) { return client.call("host-set", request); });
+    for (const auto& [host, answer] : replies.answers)
+        if (!options.json)
+            fmt::print("{}labels of this host: {}\n", host_prefix(host),
+                       labels.empty() ? "none" : fmt::format("{}", fmt::join(labels, ", ")));
+    if (options.json) print_json(request);
+    finish(replies);
+}
+
 void run_follow(const FollowCommand& options) {
+    if (options.channel.empty() && !options.labels.empty()) return set_host_labels(options);
     if (options.channel.empty()) {
         const auto replies = ask_daemons(options.rpc, [](remote::Rpc& client) -> json {
             return client.call("channel-get", json::object()).at("channels");
@@ -100,14 +116,19 @@ void setup_follow(CLI::App& app) {
     command.add_option(
         "CHANNEL", options.channel,
         "The channel file, or the channel's name; a name works if it is already followed or NAME.channel is "
-        "in the current directory. For a followed channel, only the given options change");
+        "in the current directory. For a followed channel, only the given options change. CHANNEL@N pins the "
+        "host to a release, and CHANNEL@latest ends that");
     add_follow_options(command, options);
+    add_value(command, "--files", options.files, "GLOB",
+              "Take only the files that match, of each release; repeatable. '' takes all files again");
     add_value(command, "--label", options.labels, "WORD",
               "Label by which a rollout can select this host; repeatable. The labels replace all earlier "
-              "ones, and '' removes them");
+              "ones, and '' removes them. Without CHANNEL they are the host's, by which channels are "
+              "assigned to it");
     add_fleet_option(command, options.fleet);
     add_rpc_options(command, options.rpc, options.json);
-    show_in_help(command, {"--to", "--check", "--on-switch", "--health", "--label", "--rpc", "--json"});
+    show_in_help(command,
+                 {"--to", "--files", "--check", "--on-switch", "--health", "--label", "--rpc", "--json"});
     command.footer(
         "Examples:\n  shoal follow camera-latest.channel --to /srv/camera\n"
         "  shoal follow camera/latest --on-switch /usr/local/bin/reload-cam --check ''");

@@ -18,7 +18,6 @@ struct GetOptions {
 void run_get(const GetOptions& options) {
     allow_many_open_files(kManyOpenFiles);
     GetQueueOptions queue = options.queue;
-    queue.authorize = options.common.fleet.authorizer();
     queue.torrents = listed_torrents(queue.torrents, options.list);
     queue.download.advice = {"choose another directory with -o", "replace it with --force",
                              "--force deletes them",
@@ -29,10 +28,11 @@ void run_get(const GetOptions& options) {
         if (!queue.download.reuse.empty() && torrents > 1)
             throw Error(ExitCode::kUsage, "--reuse", "works with only one torrent",
                         "run 'shoal get' separately for each torrent");
+        queue.load = [&](const std::string& torrent) {
+            return load_torrent(torrent, options.common.fleet, job);
+        };
         // One alone is judged before anything begins.
-        if (torrents == 1)
-            queue.first =
-                load_source(queue.torrents.front(), queue.authorize, [&job] { return job.stop.requested(); });
+        if (torrents == 1) queue.first = queue.load(queue.torrents.front());
         const std::unique_ptr<Swarm> swarm = open_swarm(session_profile(options.common, false));
         queue.download.force = queue.download.force || queue.download.keep_old;
         queue.download.peers = resolve_peers(options.common.peers);
@@ -50,9 +50,10 @@ void run_get(const GetOptions& options) {
 void setup_get(CLI::App& app) {
     auto [command, options] = add_command(app, "get", "Download and verify torrents", run_get);
     DownloadOptions& download = options.queue.download;
-    command.add_option("TORRENT", options.queue.torrents,
-                       "A .torrent file, URL or magnet link; also a directory of .torrent files, or - for "
-                       "standard input. Several torrents are downloaded in parallel");
+    command.add_option(
+        "TORRENT", options.queue.torrents,
+        "A .torrent file, URL, magnet link or CHANNEL@N; also a directory of .torrent files, or - for "
+        "standard input. Several torrents are downloaded in parallel");
     add_torrent_list_options(command, options.list);
     add_value(command, "--parallel", options.queue.parallel, "N", "Maximum number of simultaneous downloads")
         ->check(CLI::Range(1u, 100'000u))

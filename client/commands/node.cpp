@@ -35,9 +35,10 @@ void run_node_agent(const NodeCommand& options) {
     for (const std::string& name : options.channels)
         if (const std::string problem = channel::name_problem(name); !problem.empty())
             throw Error(ExitCode::kUsage, "--follow " + name, "the name " + problem);
-    if (options.node.empty() && (options.labels || !options.taint.empty() || !options.zone_file.empty()))
-        throw Error(ExitCode::kUsage, "--labels, --taint and --zone-file", "need the node's name",
-                    "add --node-name");
+    if (options.node.empty() &&
+        (options.labels || options.host_labels || !options.taint.empty() || !options.zone_file.empty()))
+        throw Error(ExitCode::kUsage, "--labels, --host-labels, --taint and --zone-file",
+                    "need the node's name", "add --node-name");
     node::AgentOptions agent = options;
     if (!options.service.empty()) agent.tracker_service = parse_service_name(options.service);
     agent.rpc = with_service_credentials(agent.rpc);
@@ -108,6 +109,9 @@ void setup_node(CLI::App& app) {
     add_value(command, "--zone-file", options.zone_file, "FILE",
               "Write the node's zone to this file, for the daemon's --zone-file");
     command.add_flag("--labels", options.labels, "Label the node with its release of each channel");
+    command.add_flag("--host-labels", options.host_labels,
+                     "Give the daemon the label NAME for each label.shoal/NAME of the node, by which "
+                     "channels are assigned to it");
     add_value(command, "--taint", options.taint, "KEY", "Remove this taint once everything is ready");
     add_value(command, "--tracker-service", options.service, "NAMESPACE/NAME",
               "Keep the address of this Service's pod in /etc/hosts");

@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <limits>
 
+#include "client/channels/publish/assign.hpp"
 #include "client/channels/publish/fleet_channels.hpp"
 #include "client/channels/publish/publish.hpp"
 #include "client/channels/publish/rollback.hpp"
@@ -24,6 +25,8 @@ struct PublishCommand : PublishOptions {
     torrentgen::TreeOptions tree;
     RemoteSourceOptions remote;
     SettleOptions settle;
+    std::vector<std::string> labels;
+    bool is_dry_run = false;
 };
 
 /// Uses the optional credentials of shoal-watch@.service where no option replaces them.
@@ -32,16 +35,33 @@ void add_service_credentials(PublisherOptions& options) {
     options.rpc = with_service_credentials(options.rpc);
 }
 
+NamedRelease fetch_promoted(const ReleaseReference& reference, const PublishCommand& options, Job& job) {
+    if (options.seeding.seed_for)
+        throw Error(ExitCode::kUsage, "--seed-for", "a promoted release is served by the hosts that have it");
+    const std::filesystem::path token = token_file_or_default(options.publisher.token, options.common.fleet);
+    return fetch_release(reference, options.common.fleet, job.warn(),
+                         token.empty() ? "" : read_secret(token));
+}
+
+void assign_published(const PublisherOptions& signer, const std::vector<channel::HostRule>& rules, Job& job) {
+    RootOptions root;
+    root.name = signer.channel;
+    root.fleet = signer.fleet;
+    root.hosts = rules;
+    assign_channel(root, signer.token.empty() ? "" : read_secret(signer.token), job.warn());
+}
+
 void run_publish(const PublishCommand& options) {
     run_job(options.common, [&](Job& job) {
         PublishOptions release = options;
         const std::string location = options.create.content;
+        const auto promoted = ReleaseReference::parse(location);
         auto remote =
             sources::is_remote(location) ? sources::open_source(location, options.remote.s3, true) : nullptr;
-        if (remote && options.watch)
+        if ((remote || promoted) && options.watch)
             throw Error(ExitCode::kUsage, "--watch", "needs a local directory",
-                        "publish the URL again when it has changed");
-        release.create.content = remote ? "" : canonical_content(location);
+                        "publish it again when it has changed");
+        release.create.content = remote || promoted ? "" : canonical_content(location);
         apply_tree_options(options.tree, release.create);
         std::optional<RemoteContent> listed;
         if (remote) listed = list_remote(std::move(remote), release.create, job);
@@ -49,12 +69,19 @@ void run_publish(const PublishCommand& options) {
         PublisherOptions signer = options.publisher;
         signer.fleet = options.common.fleet;
         if (options.watch) add_service_credentials(signer);
-        signer = with_fleet_channel(signer, job.warn());
+        if (!options.labels.empty()) release.hosts = parse_host_rules(options.labels);
+        std::optional<NamedRelease> named;
+        if (promoted) named = fetch_promoted(*promoted, options, job);
+        signer = options.is_dry_run ? with_operator_keys(signer) : with_fleet_channel(signer, job.warn());
+        if (release.hosts) release.assign = [&] { assign_published(signer, *release.hosts, job); };
+        if (options.is_dry_run)
+            release.dry_run = [&](const auto& changes) { print_changes(changes, options.common.json); };
         release.secrets = signer.keys;
         release.secrets.push_back(signer.token);
         if (options.watch)
             return watch_directory(options.create.content, signer, release, options.settle, job);
         const Publisher publisher(signer, Signs::kReleases, job.warn());
+        if (named) return promote(publisher, release, *named, job);
         auto copy = listed ? listed->for_publish(options.remote.cache) : nullptr;
         if (copy) release.create.content = copy->content();
         publish(publisher, release, job, std::move(copy));
@@ -72,13 +99,29 @@ WaitCalls printing_calls(const std::string& channel, std::int64_t release, bool 
         nlohmann::ordered_json out{{"event", event.name}, {"channel", channel}, {"release", release}};
         for (const auto& [name, count] : event.counts) out[name] = count;
         if (!event.skipped.empty()) out["skipped_hosts"] = event.skipped;
+        if (!event.pinned.empty()) out["pinned_hosts"] = event.pinned;
         fmt::print("{}\n", json ? dump_json(out) : event.text);
         std::fflush(stdout);
     };
     return {print_event, print_warning, print_error, [&stop](auto time) { return stop.wait_for(time); }};
 }
 
-void run_rollout(const RolloutCommand& options) {
+/// Lets CHANNEL@N stand for the channel and the release.
+template <typename Number>
+void split_release(std::string& channel, Number& release) {
+    const ReleaseReference named = ReleaseReference::of_channel(channel);
+    channel = named.channel;
+    if (named.number == 0) return;
+    if (release != Number() && release != named.number)
+        throw Error(ExitCode::kUsage, channel, "two different releases are named");
+    release = named.number;
+}
+
+void run_rollout(const RolloutCommand& given) {
+    RolloutCommand options = given;
+    split_release(options.publisher.channel, options.release);
+    if (options.release == 0)
+        throw Error(ExitCode::kUsage, "RELEASE is required", "'shoal channel status' lists them");
     const StopSignal stop;
     const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
     roll_out(publisher, options, printing_calls(publisher.root().name, options.release, options.json, stop),
@@ -105,7 +148,9 @@ void print_rollback(const RolledBack& back, bool json) {
     if (back.already) fmt::print("an earlier job has returned the channel; --release goes back further\n");
 }
 
-void run_rollback(const RollbackCommand& options) {
+void run_rollback(const RollbackCommand& given) {
+    RollbackCommand options = given;
+    split_release(options.publisher.channel, options.release);
     const StopSignal stop;
     const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
     WaitCalls calls = printing_calls(publisher.root().name, 0, false, stop);
@@ -173,7 +218,8 @@ void setup_publish(CLI::App& app) {
     add_publisher_options(command, options.publisher);
     command
         .add_option("PATH", options.create.content,
-                    "The file, directory or URL to publish; a URL begins with hf://, s3:// or https://")
+                    "The file, directory or URL to publish; a URL begins with hf://, s3:// or https://. "
+                    "CHANNEL@N promotes a release of another channel")
         ->required();
     add_tree_options(command, options.tree);
     add_value(command, "--note", options.note, "TEXT", "One-line description of the release");
@@ -193,6 +239,13 @@ void setup_publish(CLI::App& app) {
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
         ->excludes("--from-list", "--allow-open");
+    add_value(
+        command, "--label", options.labels, "LABEL",
+        "First assign the channel to the hosts with this label, as 'shoal channel assign' does; repeatable")
+        ->excludes("--watch");
+    command
+        .add_flag("--dry-run", options.is_dry_run, "Only list the files that differ from the current release")
+        ->excludes("--watch");
     add_duration(command, "--settle", options.settle.time,
                  "Publish a watched file once it is closed and unchanged for this long")
         ->needs("--watch");
@@ -208,7 +261,7 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--watch", "--exclude", "--staged", "--no-wait", "--json"});
+    show_in_help(command, {"--key", "--label", "--watch", "--exclude", "--staged", "--no-wait", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");
@@ -219,8 +272,8 @@ void setup_rollout(CLI::App& app) {
         add_command(app, "rollout", "Switch a channel's followers to a release in waves", run_rollout);
     add_fleet_option(command, options.publisher.fleet);
     add_publisher_options(command, options.publisher);
-    command.add_option("RELEASE", options.release, "The release number; 'shoal publish --staged' prints it")
-        ->required();
+    command.add_option("RELEASE", options.release,
+                       "The release number; 'shoal publish --staged' prints it. CHANNEL@N names it too");
     add_value(command, "--waves", options.waves, "LIST",
               "Waves, as labels and percentages of hosts; each wave includes the earlier ones")
         ->capture_default_str();

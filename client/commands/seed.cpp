@@ -16,8 +16,7 @@ struct SeedOptions {
 };
 
 Seed verify_seed(const SeedOptions& options, Job& job) {
-    const TorrentSource source = load_source(options.torrent, options.common.fleet.authorizer(),
-                                             [&job] { return job.stop.requested(); });
+    const TorrentSource source = load_torrent(options.torrent, options.common.fleet, job);
     if (!source.magnet.empty()) {
         throw Error(ExitCode::kUsage, options.torrent, "a magnet link has no piece hashes",
                     "pass the .torrent file, or download the content with 'shoal get'");

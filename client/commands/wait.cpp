@@ -1,5 +1,6 @@
 #include <climits>
 
+#include "client/channels/publish/named_release.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/metainfo/torrent_source.hpp"
@@ -32,8 +33,9 @@ void run_wait(const WaitOptions& options) {
     const std::vector<remote::RpcAddress> daemons = daemons_of(options.rpc);
     remote::ContentWait wait;
     if (options.timeout) wait.deadline = std::chrono::steady_clock::now() + *options.timeout;
-    wait.name = name_for_daemon(options.name, stop);
-    wait.release = options.release;
+    const ReleaseReference named = ReleaseReference::of_channel(options.name);
+    wait.name = name_for_daemon(named.channel, stop);
+    wait.release = std::max(options.release, static_cast<int>(named.number));
     wait.on_waiting = [&wait](const std::string& why) {
         constexpr std::size_t kMaxLength = 1000;
         print_error(printable(wait.label + ": waiting: " + why, kMaxLength));

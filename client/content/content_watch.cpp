@@ -98,6 +98,19 @@ void ContentWatch::move_to(const std::filesystem::path& new_root,
     });
 }
 
+void ContentWatch::widen_to(const manifest::Manifest& manifest) {
+    std::vector<File> all;
+    std::size_t next = 0;
+    for (const manifest::FileEntry& file : manifest.files) {
+        if (file.pad || !file.symlink.empty()) continue;
+        const bool is_watched = next < marked_ && files_[next].path == file.path;
+        all.push_back(is_watched ? std::move(files_[next++]) : File{file.path, {}});
+    }
+    files_ = std::move(all);
+    marked_ = files_.size();
+    next_ = 0;
+}
+
 void ContentWatch::extend_back_to(const ContentWatch& earlier) {
     auto next = earlier.files_.begin();
     for (File& file : std::span(files_).first(marked_)) {

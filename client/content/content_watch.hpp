@@ -43,6 +43,8 @@ class ContentWatch {
     /// Prepares for a rename of the files to `new_root`. Where `stays` holds for a path, the file that is
     /// already there is watched instead.
     void move_to(const std::filesystem::path& new_root, const std::function<bool(const std::string&)>& stays);
+    /// For a watch of some files of this manifest: numbers them as among all, of which it trusts no other.
+    void widen_to(const manifest::Manifest& manifest);
     /// This process is about to rename the files or to change their modes.
     void expect_new_ctimes() { expects_new_ctimes_ = true; }
     /// Makes changed() also report the files that have changed since the start of `earlier`.

@@ -9,6 +9,7 @@
 #include "common/posix/open_files.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
+#include "common/text/text.hpp"
 
 namespace shoal::client::join {
 
@@ -104,6 +105,11 @@ class HostAgents {
         hosts_[host].enter(HostState::kConnected, Clock::now());
         HostRequest request = request_;
         request.zone = options_.hosts[host].zone;
+        if (const std::optional<std::string>& listed = options_.hosts[host].labels) {
+            std::string_view rest = *listed;
+            do request.labels.emplace_back(take_until(rest, ','));
+            while (!rest.empty());
+        }
         connections_[host]->forget_errors();
         connections_[host]->send(push::shared_bytes(dump_json(nlohmann::json(request)) + "\n"));
     }

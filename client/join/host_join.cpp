@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -98,12 +99,13 @@ FollowOptions follow_options(const FollowSettings& settings, const HostDaemon& d
             .channel = {},
             .to = settings.to,
             .place = settings.place,
-            .labels = settings.labels,
+            .labels = {},
             .check = hook("check"),
             .on_switch = hook("on-switch"),
             .health = hook("health"),
             .health_interval = duration("health-interval"),
-            .hook_timeout = duration("hook-timeout")};
+            .hook_timeout = duration("hook-timeout"),
+            .files = settings.files};
 }
 
 void follow(const HostRequest& request, const std::string& name, const HostDaemon& daemon) {
@@ -155,8 +157,11 @@ HostAnswer join_host(const HostRequest& request, const WarnOrigin& warn) {
         if (had_left && std::ranges::count(request.channels, one.at("name").get<std::string>()) == 0)
             daemon.call("channel-unfollow", {{"name", one.at("name")}});
     for (const std::string& name : request.channels) follow(request, name, daemon);
+    std::set<std::string> labels(request.labels.begin(), request.labels.end());
+    labels.erase("");
+    if (!request.labels.empty() || had_left) daemon.call("host-set", {{"labels", labels}});
     // The daemon sends its host report after those for its channels, so the tracker then has them all.
-    if (!request.channels.empty()) await_report(daemon);
+    if (!request.channels.empty() || !request.labels.empty()) await_report(daemon);
 
     const json session = daemon.call("session-get");
     HostAnswer answer;

@@ -20,7 +20,7 @@ namespace shoal::client::join {
 struct FollowSettings {
     std::string to;
     std::string place;
-    std::vector<std::string> labels;
+    std::vector<std::string> files;
     std::map<std::string, std::string> hooks;          ///< by option
     std::map<std::string, std::int64_t> milliseconds;  ///< the same
 
@@ -36,8 +36,9 @@ struct HostRequest {
     std::string operator_directory;  ///< on the origin
     std::vector<std::string> channels;
     FollowSettings follow;
-    std::string directory;  ///< for content and state; empty: as before, or the default
-    std::string zone;       ///< empty: as before
+    std::string directory;            ///< for content and state; empty: as before, or the default
+    std::string zone;                 ///< empty: as before
+    std::vector<std::string> labels;  ///< of the host; empty: as before, and an empty string adds none
     bool force = false;
     bool only_if_member = false;  ///< the user has not named this host
     bool delete_content = false;
@@ -55,10 +56,10 @@ struct HostAnswer {
     std::vector<daemon::AuditResult> audit;
 };
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FollowSettings, to, place, labels, hooks, milliseconds)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FollowSettings, to, place, files, hooks, milliseconds)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HostRequest, action, fleet_file, origin, operator_directory,
-                                                channels, follow, directory, zone, force, only_if_member,
-                                                delete_content, torrents, wait)
+                                                channels, follow, directory, zone, labels, force,
+                                                only_if_member, delete_content, torrents, wait)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(HostAnswer, machine, id, text, directory, version, audit)
 
 using WarnOrigin = std::function<void(const std::string&)>;

@@ -97,6 +97,7 @@ class NodeAgent {
             if (!has_zone) await_zone();
         });
         const std::jthread channels([this] { keep_channels(); });
+        const std::jthread labels([this] { keep_host_labels(); });
         const std::jthread preheating([this] { preheat_all(); });
         const std::jthread node([this] { keep_node(); });
         for (; !stop_.requested(); stop_.wait_for(kCheckInterval)) {
@@ -228,6 +229,22 @@ class NodeAgent {
         std::chrono::seconds pause = kCheckInterval;
         while (!stop_.wait_for(pause) && !copy_zone())
             pause = std::min<std::chrono::seconds>(2 * pause, kNodeInterval);
+    }
+
+    /// If the API server does not answer, the daemon keeps its labels.
+    void keep_host_labels() {
+        constexpr std::chrono::seconds kInterval = 30s;
+        remote::RpcClient daemon(daemon_);
+        for (auto pause = 0s; options_.host_labels && !stop_.wait_for(pause);) {
+            try {
+                daemon.call("host-set",
+                            {{"labels", host_labels_of_node(options_.node, options_.service_account)}});
+                pause = kInterval;
+            } catch (const std::exception& failure) {
+                pause = std::clamp(2 * pause, kCheckInterval, kInterval);
+                log::warning("cannot give the daemon the node's labels", {{"why", failure.what()}});
+            }
+        }
     }
 
     void keep_channels() {

@@ -24,7 +24,8 @@ struct AgentOptions {
     std::filesystem::path zone_file;   ///< receives the Node's zone, for the daemon; may be empty
     ServiceName tracker_service{};     ///< its address is kept in /etc/hosts
     bool labels = false;
-    std::string taint;  ///< is removed once everything is ready; empty: none
+    bool host_labels = false;  ///< the daemon gets its labels from the node
+    std::string taint;         ///< is removed once everything is ready; empty: none
     std::filesystem::path service_account = "/var/run/secrets/kubernetes.io/serviceaccount";
 };
 

@@ -75,6 +75,13 @@ json ask_api(const fetch::HttpRequest& request) {
                 body.is_object() ? body.value("message", "") : "");
 }
 
+std::map<std::string, std::string> labels_of_node(const std::string& name,
+                                                  const std::filesystem::path& account) {
+    fetch::HttpRequest request = node_request(name, account);
+    request.timeout = kLookupTimeout;
+    return ask_api(request).at("metadata").value("labels", std::map<std::string, std::string>());
+}
+
 }  // namespace
 
 json node_patch(const json& node, const NodeChange& change) {
@@ -108,10 +115,15 @@ void change_node(const std::string& name, const NodeChange& change, const std::f
 }
 
 std::string zone_of_node(const std::string& name, const std::filesystem::path& account) {
-    fetch::HttpRequest request = node_request(name, account);
-    request.timeout = kLookupTimeout;
-    const json node = ask_api(request);
-    return node.at("metadata").value("labels", json::object()).value("topology.kubernetes.io/zone", "");
+    return labels_of_node(name, account)["topology.kubernetes.io/zone"];
+}
+
+std::vector<std::string> host_labels_of_node(const std::string& name, const std::filesystem::path& account) {
+    constexpr std::string_view kPrefix = "label.shoal/";
+    std::vector<std::string> labels;
+    for (const auto& [key, value] : labels_of_node(name, account))
+        if (key.starts_with(kPrefix) && value != "false") labels.push_back(key.substr(kPrefix.size()));
+    return labels;
 }
 
 std::string address_of_service(const ServiceName& service, const std::filesystem::path& account) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
+#include <vector>
 
 /// The agent's requests to the Kubernetes API.
 namespace shoal::node {
@@ -31,6 +32,8 @@ void change_node(const std::string& name, const NodeChange& change, const std::f
 
 /// The Node's label topology.kubernetes.io/zone; empty if it has none. Throws Error, within three seconds.
 std::string zone_of_node(const std::string& name, const std::filesystem::path& account);
+/// Returns NAME for each of its labels label.shoal/NAME that is not "false". Throws likewise.
+std::vector<std::string> host_labels_of_node(const std::string& name, const std::filesystem::path& account);
 
 struct ServiceName {
     std::string name_space;

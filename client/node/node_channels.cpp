@@ -49,6 +49,8 @@ ChannelsStatus follow_channels(remote::Rpc& daemon, const std::vector<std::strin
         if (std::ranges::count(names, name) > 0) {
             status.items[name] = status_of_followed(view);
             status.releases[name] = view.at("current");
+        } else if (view.value("assigned", false)) {
+            status.releases[name] = view.at("current");
         } else if (std::ranges::contains(labels, kAgentLabel)) {
             daemon.call("channel-unfollow", {{"name", name}});
         }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
@@ -37,20 +38,24 @@ std::vector<std::string> magnets_of(const Root& root) {
 
 void print_root_json(const RootDraft& draft, const fs::path& file) {
     const Root& root = draft.root();
-    nlohmann::ordered_json out{{"name", root.name},
-                               {"version", root.version},
-                               {"file", file.string()},
-                               {"root_keys", names_of(root.root_keys)},
-                               {"threshold", root.threshold},
-                               {"publishers", names_of(root.publish_keys)},
-                               {"head_keys", names_of(root.head_keys)},
-                               {"trackers", root.trackers},
-                               {"magnets", magnets_of(root)},
-                               {"keep", root.keep},
-                               {"head_lifetime", root.lifetime},
-                               {"expires", root.expires},
-                               {"complete", draft.complete()},
-                               {"signatures", nlohmann::json::array()}};
+    nlohmann::ordered_json out{
+        {"name", root.name},
+        {"version", root.version},
+        {"file", file.string()},
+        {"root_keys", names_of(root.root_keys)},
+        {"threshold", root.threshold},
+        {"publishers", names_of(root.publish_keys)},
+        {"head_keys", names_of(root.head_keys)},
+        {"trackers", root.trackers},
+        {"magnets", magnets_of(root)},
+        {"hosts", root.hosts | std::views::transform([](const channel::HostRule& rule) {
+                      return json{{"label", rule.label}, {"files", rule.files}};
+                  }) | std::ranges::to<json::array_t>()},
+        {"keep", root.keep},
+        {"head_lifetime", root.lifetime},
+        {"expires", root.expires},
+        {"complete", draft.complete()},
+        {"signatures", nlohmann::json::array()}};
     for (const RootDraft::Signers& signers : draft.signers())
         out["signatures"].push_back({{"root", signers.version},
                                      {"there", signers.there},
@@ -92,6 +97,9 @@ void print_root(const RootDraft& draft, const fs::path& file, bool as_json) {
     print_roles(root);
     fmt::print("tracker    {}\n", fmt::join(root.trackers, " "));
     fmt::print("magnet     {}\n", fmt::join(magnets_of(root), "\n           "));
+    for (const channel::HostRule& rule : root.hosts)
+        fmt::print("hosts      {}{}{}\n", rule.label, rule.files.empty() ? "" : "=",
+                   fmt::join(rule.files, ","));
     fmt::print("keep       {}\n", count_of(static_cast<std::uint64_t>(root.keep), "release"));
     fmt::print("expires    {}; a release is valid for {}\n", utc(root.expires),
                format_duration(std::chrono::seconds(root.lifetime)));
@@ -144,6 +152,10 @@ void print_following(const remote::Replies<json>& replies, bool as_json) {
         if (as_json) continue;
         const std::string prefix = host_prefix(host);
         fmt::print("{}following {} in {}\n", prefix, text_cell(one, "name"), text_cell(one, "folder"));
+        if (const auto files = one.value("files", std::vector<std::string>()); !files.empty())
+            fmt::print("{}  files: {}\n", prefix, printable(fmt::format("{}", fmt::join(files, " "))));
+        if (one.value("pinned", false))
+            fmt::print("{}  pinned, until it follows {}@latest\n", prefix, text_cell(one, "name"));
         for (const auto& [key, title] :
              {std::pair("check", "check"), std::pair("onSwitch", "on-switch"), std::pair("health", "health"),
               std::pair("previousFolder", "earlier releases stay in")})

@@ -78,7 +78,7 @@ class Report final : public GetListener {
     void hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
                         std::int64_t release, const std::string& text,
                         const std::vector<std::pair<std::string, std::size_t>>& counts,
-                        const std::vector<std::string>& skipped);
+                        const std::vector<std::string>& skipped, const std::vector<std::string>& pinned);
     /// A line for people, which --json and --quiet leave out.
     void tell(const std::string& text);
     /// The session ends well.

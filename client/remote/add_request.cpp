@@ -40,7 +40,8 @@ json add_alone(Rpc& client, const AddCall& call) {
 json request_for(const AddOptions& options, const std::string& torrent) {
     json arguments = json::object();
     std::error_code ignored;  // a magnet link may be longer than any file's name
-    const bool local = std::filesystem::exists(torrent, ignored);
+    const auto loaded = options.manifests.find(torrent);
+    const bool local = loaded != options.manifests.end() || std::filesystem::exists(torrent, ignored);
     const std::string magnet = local ? "" : client::as_magnet(torrent);
     const std::string path = magnet.empty() ? client::path_of(torrent) : "";
     if (!local && magnet.empty()) client::require_known_scheme(torrent);
@@ -50,7 +51,8 @@ json request_for(const AddOptions& options, const std::string& torrent) {
                         "pass a local .torrent file instead of " + torrent);
         arguments["filename"] = magnet.empty() ? torrent : magnet;
     } else {
-        const std::string manifest = read_file(path, manifest::kMaxManifestBytes);
+        const std::string manifest =
+            loaded != options.manifests.end() ? loaded->second : read_file(path, manifest::kMaxManifestBytes);
         manifest::parse_manifest(manifest, torrent);  // the daemon does not know what it is called here
         if (!options.files.empty()) {
             const auto unwanted = unwanted_files(manifest, options, torrent);

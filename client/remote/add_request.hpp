@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,7 +16,8 @@ namespace shoal::remote {
 /// What torrents a daemon is given, and how it is to treat them.
 struct AddOptions {
     std::vector<std::string> torrents;
-    std::filesystem::path folder;  ///< on the daemon's machine; empty: the daemon's own
+    std::map<std::string, std::string> manifests;  ///< of those that are loaded already
+    std::filesystem::path folder;                  ///< on the daemon's machine; empty: the daemon's own
     bool paused = false;
     std::optional<int> priority;  ///< 1 high, -1 low
     std::vector<std::string> labels;

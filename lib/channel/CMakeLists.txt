@@ -5,6 +5,7 @@ add_library(shoal_channel STATIC
   ed25519.cpp
   expiry.cpp
   head.cpp
+  host_rules.cpp
   minisign.cpp
   package_torrent.cpp
   publication.cpp

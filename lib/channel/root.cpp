@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::string_view kRootType = "shoal.root";
 constexpr std::int64_t kRootFormat = 1;
+constexpr std::int64_t kFormatWithHosts = 2;
 constexpr std::size_t kMostKeys = 16;
 constexpr std::size_t kMostTrackers = 16;
 constexpr std::size_t kMostUrl = 1024;
@@ -61,7 +62,7 @@ std::string problem_of(const Root& root) {
         if (std::any_of(url.begin(), url.end(), [](char c) { return c <= ' ' || c > '~'; }))
             return "a tracker URL contains a space or another character that must be escaped";
     }
-    return {};
+    return host_rules_problem(root.hosts);
 }
 
 void write_keys(BencodeWriter& out, std::string_view name, const std::vector<PublicKey>& keys) {
@@ -71,13 +72,41 @@ void write_keys(BencodeWriter& out, std::string_view name, const std::vector<Pub
     out.end();
 }
 
+void write_host_rules(BencodeWriter& out, const std::vector<HostRule>& rules) {
+    out.key("hosts");
+    out.begin_list();
+    for (const HostRule& rule : rules) {
+        out.begin_list();
+        out.string(rule.label);
+        for (const std::string& glob : rule.files) out.string(glob);
+        out.end();
+    }
+    out.end();
+}
+
+std::vector<HostRule> read_host_rules(BencodeReader& in) {
+    std::vector<HostRule> rules;
+    in.key("hosts");
+    in.begin_list();
+    do {
+        in.begin_list();
+        HostRule& rule = rules.emplace_back();
+        rule.label = in.string(kMaxGlobBytes);
+        while (!in.at_end()) rule.files.emplace_back(in.string(kMaxGlobBytes));
+        in.end();
+    } while (!in.at_end());
+    in.end();
+    return rules;
+}
+
 std::string write_root(const Root& root) {
     std::string bytes;
     BencodeWriter out(bytes);
     out.begin_dict();
     out.entry("expires", root.expires);
-    out.entry("format", kRootFormat);
+    out.entry("format", root.hosts.empty() ? kRootFormat : kFormatWithHosts);
     write_keys(out, "head", root.head_keys);
+    if (!root.hosts.empty()) write_host_rules(out, root.hosts);
     out.entry("keep", root.keep);
     out.entry("lifetime", root.lifetime);
     out.entry("name", root.name);
@@ -111,8 +140,11 @@ Root read_root(std::string_view bytes, std::string_view source) {
     Root root;
     in.begin_dict();
     root.expires = in.number_of("expires");
-    if (in.number_of("format") != kRootFormat) in.fail("the format is newer than this program supports");
+    const std::int64_t format = in.number_of("format");
+    if (format != kRootFormat && format != kFormatWithHosts)
+        in.fail("the format is newer than this program supports");
     root.head_keys = read_keys(in, "head");
+    if (format == kFormatWithHosts) root.hosts = read_host_rules(in);
     root.keep = in.number_of("keep");
     root.lifetime = in.number_of("lifetime");
     root.name = in.string_of("name", kMaxNameBytes);
@@ -163,6 +195,9 @@ SignedRoot sign_root(Root root, const std::vector<SecretKey>& keys) {
                     "correct the value and try again");
     SignedRoot out;
     out.bytes = write_root(root);
+    if (out.bytes.size() > kMaxRootBytes)
+        throw Error(ExitCode::kUsage, fmt::format("channel '{}'", root.name),
+                    fmt::format("its root would exceed {} bytes", kMaxRootBytes), "use fewer patterns");
     out.root = std::move(root);
     out.root.access_key.clear();
     for (const SecretKey& key : keys) add_signature(out, key);

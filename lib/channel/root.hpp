@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "channel/host_rules.hpp"
 #include "channel/minisign.hpp"
 
 namespace shoal::channel {
@@ -28,6 +29,7 @@ struct Root {
     std::int64_t threshold = 1;           ///< how many of `root_keys` a root needs
     /// Not a part of the signed bytes: access_key_of() the first signature; empty while there is none.
     std::string access_key{};
+    std::vector<HostRule> hosts{};  ///< which hosts of a fleet follow the channel by themselves
 };
 
 /// A root and who signed it: the content of a `.channel` file.

@@ -27,6 +27,7 @@ import json
 import logging
 import os
 import pathlib
+import re
 import socket
 import stat
 import struct
@@ -40,8 +41,9 @@ import urllib.request
 from dataclasses import dataclass
 from typing import IO, Any, Callable, Iterable, Mapping, Optional, Union
 
-__all__ = ["Daemon", "NotFound", "PushFailed", "Refused", "Release", "ReleaseRejected", "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker",
-           "Unreachable", "channel_status", "publish", "push", "wait"]
+__all__ = ["Assignment", "Daemon", "FileChange", "Following", "NotFound", "PushFailed", "Refused", "Release", "ReleaseRejected", "Rollback", "Rollout",
+           "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker", "Unreachable", "assign", "channel_status", "diff", "follow", "publish", "push",
+           "rollback", "rollout", "wait"]
 
 _SESSION = "X-Transmission-Session-Id"
 _FIELDS = ("id", "hashString", "name", "downloadDir", "status", "error", "errorString", "percentDone", "leftUntilDone", "sizeWhenDone",
@@ -488,6 +490,8 @@ def wait(name: Union[str, os.PathLike[str]], timeout: Optional[float] = None, *,
     end = float("inf") if timeout is None else time.monotonic() + timeout
     label = os.fspath(name)
     request = {"name": _name_for_daemon(label), "release": release}
+    if named := re.fullmatch(r"([\w./-]+)@([1-9][0-9]*)", label):
+        request = {"name": named[1], "release": max(release, int(named[2]))}
     if daemon is None:
         user, _, password = os.environ.get("SHOAL_RPC_AUTH", "").partition(":")
         daemon = Daemon(os.environ.get("SHOAL_RPC") or "local", user=user, password=password, timeout=10)
@@ -567,6 +571,10 @@ class Tracker:
         return answer
 
 
+def _error_of(code: int, text: str) -> ShoalError:
+    return ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text) if code == _DEADLINE else ShoalError(text)
+
+
 class _Publisher:
     """A running `shoal publish --json`."""
 
@@ -609,7 +617,7 @@ class _Publisher:
         code = self._process.wait()
         self._errors.seek(0)
         text = self._errors.read().decode(errors="replace").strip() or f"shoal publish ended with the exit code {code}"
-        return ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text) if code == _DEADLINE else ShoalError(text)
+        return _error_of(code, text)
 
 
 class Release:
@@ -641,7 +649,7 @@ class Release:
 
 def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLike[str]], *, key: Union[str, os.PathLike[str], None] = None, note: str = "",
             options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> Release:
-    """Publishes a local file or directory as a channel's current release.
+    """Publishes a local file or directory as a channel's current release, or promotes the release "CHANNEL@N".
 
     Like the command, it waits until the followers run the release, unless it has the option --no-wait. It raises ReleaseRejected if hosts
     fail, and TimedOut at the --deadline. With --seed-for, or while no host follows and no local daemon runs, it seeds until Release.stop().
@@ -670,6 +678,13 @@ def _run(*arguments: Union[str, os.PathLike[str]]) -> subprocess.CompletedProces
         raise ShoalError(f"{os.fspath(arguments[0])}: {failure.strerror}: install the package shoal") from failure
 
 
+def _output(*arguments: Union[str, os.PathLike[str]]) -> str:
+    done = _run(*arguments)
+    if done.returncode != 0:
+        raise _error_of(done.returncode, done.stderr.strip())
+    return done.stdout
+
+
 def push(source: Union[str, os.PathLike[str]], to: Union[str, os.PathLike[str]], hosts: Union[str, Iterable[str]], *, options: Iterable[str] = (),
          program: Union[str, os.PathLike[str]] = "shoal") -> dict[str, dict[str, Any]]:
     """Runs `shoal push`, and returns the event host_done of each host by its name. Raises PushFailed."""
@@ -683,8 +698,93 @@ def push(source: Union[str, os.PathLike[str]], to: Union[str, os.PathLike[str]],
 
 def channel_status(channel: Union[str, os.PathLike[str]], *, options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> dict[str, Any]:
     """Returns what `shoal channel status --json` prints."""
-    done = _run(program, "channel", "status", channel, "--json", *options)
-    if done.returncode != 0:
-        raise ShoalError(done.stderr.strip())
-    status: dict[str, Any] = json.loads(done.stdout)
+    status: dict[str, Any] = json.loads(_output(program, "channel", "status", channel, "--json", *options))
     return status
+
+
+@dataclass(frozen=True)
+class Assignment:
+    """The names of the hosts that have one of the labels."""
+
+    hosts: tuple[str, ...]  #: those that follow the channel
+    missing: tuple[str, ...]  #: those that are silent, or have a problem
+
+
+def assign(channel: str, labels: Union[Iterable[str], Mapping[str, Iterable[str]]], *, options: Iterable[str] = (),
+           program: Union[str, os.PathLike[str]] = "shoal") -> Assignment:
+    """Makes the hosts with these labels follow a channel, and the others stop. A mapping gives each label the patterns of its files, or none for all."""
+    if isinstance(labels, Mapping):
+        labels = [f"{label}={','.join(_several(files))}".removesuffix("=") for label, files in labels.items()]
+    done = json.loads(_output(program, "channel", "assign", channel, *_repeated("--label", labels), "--json", *options))
+    return Assignment(tuple(done["hosts"]), tuple(done["missing"]))
+
+
+def _several(values: Iterable[str]) -> list[str]:
+    return [values] if isinstance(values, str) else list(values)
+
+
+def _repeated(option: str, values: Iterable[str]) -> list[str]:
+    """An empty value clears the option."""
+    return [word for value in _several(values) or [""] for word in (option, value)]
+
+
+@dataclass(frozen=True)
+class Following:
+    """How the local daemon follows a channel."""
+
+    channel: str
+    folder: str
+    files: tuple[str, ...]  #: the patterns of the part that it takes; empty: all files
+    pinned: bool
+
+
+def follow(channel: Union[str, os.PathLike[str]], *, files: Optional[Iterable[str]] = None, options: Iterable[str] = (),
+           program: Union[str, os.PathLike[str]] = "shoal") -> Following:
+    """Runs `shoal follow`. "CHANNEL@N" pins this host to a release, and "CHANNEL@latest" ends that. Without `files`, the part stays as it is."""
+    view = json.loads(_output(program, "follow", channel, *([] if files is None else _repeated("--files", files)), "--json", *options))[0]
+    return Following(view["name"], view["folder"], tuple(view["files"]), view["pinned"])
+
+
+@dataclass(frozen=True)
+class FileChange:
+    path: str
+    change: str  #: added, removed, changed, or unknown if the manifests cannot tell
+    size: int
+
+
+def diff(older: str, newer: str, *, options: Iterable[str] = (), program: Union[str, os.PathLike[str]] = "shoal") -> list[FileChange]:
+    """Returns the files that differ between two releases, each named as "CHANNEL@N"."""
+    files = json.loads(_output(program, "channel", "diff", older, newer, "--json", *options))["files"]
+    return [FileChange(one["path"], one["change"], one["size"]) for one in files]
+
+
+@dataclass(frozen=True)
+class Rollout:
+    channel: str
+    release: int
+    healthy: int  #: the hosts that run it
+    skipped: tuple[str, ...]  #: the names of silent hosts
+    pinned: tuple[str, ...]
+
+
+def rollout(channel: Union[str, os.PathLike[str]], release: int, *, waves: str = "", options: Iterable[str] = (),
+            program: Union[str, os.PathLike[str]] = "shoal") -> Rollout:
+    """Switches the hosts to a release in waves such as "label=canary,100%". Raises ReleaseRejected if hosts fail, and TimedOut at the --deadline."""
+    output = _output(program, "rollout", channel, str(release), *(["--waves", waves] if waves else []), "--json", *options)
+    last = [event for event in map(json.loads, output.splitlines()) if event["event"] in ("healthy", "fetched")][-1]
+    return Rollout(last["channel"], last["release"], last.get("healthy", 0), tuple(last.get("skipped_hosts", ())), tuple(last.get("pinned_hosts", ())))
+
+
+@dataclass(frozen=True)
+class Rollback:
+    channel: str
+    release: int  #: to which the hosts have returned
+    before: Optional[int]
+    already: bool  #: an earlier job had returned the channel
+
+
+def rollback(channel: Union[str, os.PathLike[str]], release: int = 0, *, options: Iterable[str] = (),
+             program: Union[str, os.PathLike[str]] = "shoal") -> Rollback:
+    """Returns a channel to the last stable release, or to `release`, and waits for the hosts. Raises as rollout() does."""
+    done = json.loads(_output(program, "rollback", channel, *(["--release", str(release)] if release else []), "--wait", "--json", *options))
+    return Rollback(done["channel"], done["release"], done["before"], done["already"])

@@ -93,6 +93,12 @@ class Chart(unittest.TestCase):
         self.assertNotIn(("ClusterRole", "shoal"), self.objects)
         self.assertNotIn("hostPath", json.dumps(self.objects["Deployment", "shoal-publisher"]))
 
+    def test_an_assigned_channel_is_left_to_the_nodes_labels(self) -> None:
+        self.render(node={"zone": False}, channels=[{"name": "base"}, {"name": "llm/prod", "assigned": True}])
+        pod = json.dumps(self.daemon_pod())
+        self.assertEqual(["--follow=base" in pod, "--follow=llm/prod" in pod, "--host-labels" in pod], [True, False, True])
+        self.assertEqual(self.objects["ClusterRole", "shoal"]["rules"][0]["verbs"], ["get"])
+
     def test_as_flux_takes_it_from_git(self) -> None:
         chart = pathlib.Path(shutil.copytree(CHART, self.directory / "shoal", symlinks=True))
         self.assertEqual([path for path in chart.rglob("*") if path.is_symlink()], [])

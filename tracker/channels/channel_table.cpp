@@ -99,6 +99,7 @@ ChannelAnswer ChannelTable::put_root(std::string_view file) {
     entry.view.name = root.root.name;
     entry.view.root = shared_bytes(std::string(file));
     entry.view.root_version = root.root.version;
+    entry.view.host_rules = std::make_shared<const std::vector<channel::HostRule>>(root.root.hosts);
     entry.view.awaited.reset();  // its key may be revoked
     entry.view.root_expires = root.root.expires;
     entry.view.head_lifetime = root.root.lifetime;
@@ -342,6 +343,14 @@ std::optional<ChannelView> ChannelTable::find(std::string_view name) const {
     return found->second.view;
 }
 
+std::vector<std::string> ChannelTable::assigned_to(const std::vector<std::string>& labels) const {
+    std::vector<std::string> names;
+    const Lock lock(mutex_);
+    for (const auto& [name, entry] : entries_)
+        if (channel::files_for(entry.root.root.hosts, labels)) names.push_back(name);
+    return names;
+}
+
 std::vector<ChannelView> ChannelTable::all() const {
     const Lock lock(mutex_);
     std::vector<ChannelView> views;
@@ -451,6 +460,7 @@ void ChannelTable::restore(const ChannelRecord& record) {
     entry.view.root = shared_bytes(record.root);
     entry.view.earlier_roots = read_files(record.earlier, fmt::format("channel '{}'", record.name));
     entry.view.root_version = entry.root.root.version;
+    entry.view.host_rules = std::make_shared<const std::vector<channel::HostRule>>(entry.root.root.hosts);
     entry.view.root_expires = entry.root.root.expires;
     entry.view.head_lifetime = entry.root.root.lifetime;
     entry.ratchet = record.ratchet;

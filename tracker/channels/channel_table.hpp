@@ -70,6 +70,8 @@ class ChannelTable final : public ChangeSource {
 
     [[nodiscard]] std::optional<ChannelView> find(std::string_view name) const;
     [[nodiscard]] std::vector<ChannelView> all() const;  ///< by name
+    /// Returns the names of the channels whose roots have a rule for one of these labels.
+    [[nodiscard]] std::vector<std::string> assigned_to(const std::vector<std::string>& labels) const;
 
     /// Of another tracker's channel: a new one, or what is newer in it. Where this one's is newer it is told
     /// again. Throws Error for a record that is damaged.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "channel/change.hpp"
+#include "channel/host_rules.hpp"
 #include "channel/publication.hpp"
 #include "channel/used_numbers.hpp"
 #include "tracker/model/record.hpp"
@@ -51,6 +52,7 @@ struct ChannelView {
     std::shared_ptr<const std::string> head;           ///< the publication's
     std::shared_ptr<const std::string> release_bytes;  ///< what a publisher has signed of it
     std::shared_ptr<const std::string> signature;      ///< minisign's, of those bytes
+    std::shared_ptr<const std::vector<channel::HostRule>> host_rules;  ///< of the root
     std::int64_t root_version = 0;
     std::int64_t root_expires = 0;
     std::int64_t sequence = 0;  ///< the highest that the root's keys have signed, also without a publication

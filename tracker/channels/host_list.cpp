@@ -25,7 +25,10 @@ bool is_about(const HostRecord& host, const channel::ReleaseName& release) {
 
 std::string_view state_of(const HostRecord& host, const ChannelView& channel, std::int64_t now) {
     if (is_silent(host, now)) return "silent";
-    if (channel.package && has_release(host) && !is_about(host, {channel.release.number, channel.digest}))
+    const bool is_pinned = host.labels.ends_with(kPinnedLabel);
+    if (is_pinned && host.state == "healthy") return "pinned";
+    if (!is_pinned && channel.package && has_release(host) &&
+        !is_about(host, {channel.release.number, channel.digest}))
         return "behind";
     const auto* const known = std::find(kHostStates.begin(), kHostStates.end(), host.state);
     return known == kHostStates.end() ? "waiting" : *known;
@@ -76,7 +79,8 @@ ListedHost assess_host(HostRecord report, const ChannelView& channel, std::int64
     } else if (has_release(report) && host.state == report.state) {
         host.permille = kWholeRelease;
     }
-    const bool settled = host.state == "healthy" || (host.state == "waiting" && !channel.package) ||
+    const bool settled = host.state == "healthy" || host.state == "pinned" ||
+                         (host.state == "waiting" && !channel.package) ||
                          (host.state == "fetched" && waits_for_its_wave(report, channel));
     host.attention = !settled || !host.why.empty();
     host.report = std::move(report);

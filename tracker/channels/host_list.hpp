@@ -15,8 +15,11 @@
 namespace shoal::tracker {
 
 /// All states, the most urgent first. "silent" and "behind" are the tracker's; hosts report the others.
-inline constexpr std::array<std::string_view, 8> kHostStates{"failed",   "silent",   "behind",  "waiting",
-                                                             "fetching", "switched", "fetched", "healthy"};
+inline constexpr std::array<std::string_view, 9> kHostStates{
+    "failed", "silent", "behind", "waiting", "fetching", "switched", "fetched", "healthy", "pinned"};
+
+/// The last of a HostRecord's labels if the host stays with one release. No real label has an '@'.
+inline constexpr std::string_view kPinnedLabel = "@pinned";
 
 struct ListedHost {
     HostRecord report;                     ///< the last one

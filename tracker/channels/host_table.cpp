@@ -107,6 +107,7 @@ void HostTable::report_watcher(const WatcherReport& report) {
     if (report.stopped) record.labels = kStoppedLabel;
     record.state = kReplaced;
     record.why = report.problem;
+    record.digest = report.source;
     record.interval = report.interval;
     record.seen_at = report.seen_at;
     const Lock lock(mutex_);
@@ -119,8 +120,8 @@ std::optional<WatcherReport> HostTable::watcher(const std::string& channel) cons
     const auto found = hosts_.find({channel, std::string(kWatcherId)});
     if (found == hosts_.end()) return std::nullopt;
     const HostRecord& record = found->second;
-    return WatcherReport{channel,         record.name,   record.why, record.labels == kStoppedLabel,
-                         record.interval, record.seen_at};
+    return WatcherReport{channel,         record.name,    record.why,   record.labels == kStoppedLabel,
+                         record.interval, record.seen_at, record.digest};
 }
 
 void HostTable::visit(std::string_view channel, const std::function<void(const HostRecord&)>& take) const {

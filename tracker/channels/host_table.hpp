@@ -32,6 +32,7 @@ struct WatcherReport {
     bool stopped = false;
     std::int64_t interval = 0;  ///< the maximum number of seconds until the next one
     std::int64_t seen_at = 0;
+    std::string source{};  ///< a digest of its machine and directory, in hex; empty: unknown
 
     /// "running", "failing", "silent" or "stopped"
     [[nodiscard]] std::string_view state(std::int64_t now) const;

@@ -20,6 +20,7 @@ struct MachineReport {
     std::string problem{};
     std::optional<std::uint64_t> free_bytes{};
     std::int64_t seen_at = 0;
+    std::vector<std::string> labels{};
 };
 
 struct ListedMachine {

@@ -428,6 +428,12 @@ void ChannelRoutes::take_heartbeat(const http::Request& request, std::string_vie
     try {
         WatcherReport report = read_watcher_report(name, request.body);
         report.seen_at = calls_.now();
+        if (const auto other = channels_.hosts.watcher(report.channel);
+            other && !other->stopped && other->state(report.seen_at) != "silent" && !other->source.empty() &&
+            other->source != report.source)
+            return answer_error(
+                response, 409,
+                "'publish --watch' on " + other->name + " already publishes another directory here");
         channels_.hosts.report_watcher(report);
     } catch (const Error& failure) {
         return answer_error(response, 400, failure.what());
@@ -482,7 +488,8 @@ void ChannelRoutes::hosts(const http::Request& request, http::Response& response
         answer_method_not_allowed(response, "GET, HEAD, POST");
     } else if (request.query == "events") {
         const auto is_shown = [&](std::string_view name) { return may_use(request, name, Role::kRead); };
-        streams_.listen_to_all(request.body, is_shown, now, response);
+        streams_.listen_to_all(request.body, is_shown, calls_.is_trusted(request, Role::kReport), now,
+                               response);
     } else {
         take_host_reports(request, calls_.is_trusted(request, Role::kReport), machines_, channels_, now,
                           std::bind_front(&ChannelRoutes::take_report, this), response);

@@ -21,6 +21,9 @@ nlohmann::ordered_json head_data(const ChannelView& view, std::int64_t now) {
     return data;
 }
 
+/// Among the names of a stream: its listeners also hear of new assignments. No channel has this name.
+constexpr std::string_view kLabelled = "*";
+
 void start_events(std::string_view event, const std::string& data, http::Response& response) {
     response.content_type = "text/event-stream";
     response.headers.emplace_back("Cache-Control", "no-store");
@@ -42,7 +45,7 @@ void HeadStreams::listen(const ChannelView& view, bool stays, std::int64_t now, 
 }
 
 void HeadStreams::listen_to_all(std::string_view names, const std::function<bool(std::string_view)>& is_shown,
-                                std::int64_t now, http::Response& response) {
+                                bool hears_labels, std::int64_t now, http::Response& response) {
     constexpr std::size_t kMaxNames = 1000;
     const nlohmann::json list = try_parse_json(names);
     const auto is_name = [](const nlohmann::json& one) {
@@ -55,6 +58,7 @@ void HeadStreams::listen_to_all(std::string_view names, const std::function<bool
     nlohmann::json data = data_of(wanted, now);
     for (const nlohmann::json& name : list) data.emplace(name.get<std::string>(), nullptr);
     start_events("heads", dump_json(data), response);
+    if (hears_labels) wanted.emplace(kLabelled);
     const Lock lock(mutex_);
     response.events = shared_stream(of_several_[wanted]);
 }
@@ -62,6 +66,7 @@ void HeadStreams::listen_to_all(std::string_view names, const std::function<bool
 nlohmann::json HeadStreams::data_of(const Names& names, std::int64_t now) const {
     nlohmann::json data = nlohmann::json::object();
     for (const std::string& name : names) {
+        if (name == kLabelled) continue;
         const auto view = table_.find(name);
         data[name] = view ? nlohmann::json(head_data(*view, now)) : nlohmann::json();
     }
@@ -76,10 +81,21 @@ void HeadStreams::send(const ChannelView& view, std::int64_t now) {
     for (const auto& [names, known] : of_several_)
         if (const auto stream = known.lock(); stream && names.contains(view.name))
             stream->publish("heads", named);
+    if (std::exchange(announced_roots_[view.name], view.root_version) == view.root_version ||
+        view.host_rules->empty())
+        return;
+    nlohmann::json labels = nlohmann::json::array();
+    for (const channel::HostRule& rule : *view.host_rules) labels.push_back(rule.label);
+    const std::string text = dump_json(labels);
+    for (const auto& [names, known] : of_several_)
+        if (const auto stream = known.lock();
+            stream && !names.contains(view.name) && names.contains(kLabelled))
+            stream->publish("labels", text);
 }
 
 void HeadStreams::close(std::string_view name) {
     const Lock lock(mutex_);
+    announced_roots_.erase(std::string(name));
     if (const auto stream = of_one_[std::string(name)].lock()) stream->disconnect_all();
     for (const auto& [names, known] : of_several_)
         if (const auto stream = known.lock(); stream && names.contains(name)) stream->disconnect_all();

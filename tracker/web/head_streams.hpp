@@ -27,8 +27,10 @@ class HeadStreams {
     /// Starts the events "heads", each of which has an object with the data of some channels by their names.
     /// @param names  a JSON array
     /// @param is_shown  false: that channel is treated like one that does not exist
+    /// @param hears_labels  it also gets the event "labels", with those that a new root of another channel
+    /// has
     void listen_to_all(std::string_view names, const std::function<bool(std::string_view)>& is_shown,
-                       std::int64_t now, http::Response& response);
+                       bool hears_labels, std::int64_t now, http::Response& response);
 
     void send(const ChannelView& view, std::int64_t now);
     /// Ends the streams of a channel, whose listeners must not hear of another with its name.
@@ -45,6 +47,7 @@ class HeadStreams {
     Mutex mutex_;
     std::map<std::string, std::weak_ptr<http::EventChannel>> of_one_ SHOAL_GUARDED_BY(mutex_);
     std::map<Names, std::weak_ptr<http::EventChannel>> of_several_ SHOAL_GUARDED_BY(mutex_);
+    std::map<std::string, std::int64_t> announced_roots_ SHOAL_GUARDED_BY(mutex_);  ///< their versions
 };
 
 }  // namespace shoal::tracker

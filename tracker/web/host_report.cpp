@@ -12,6 +12,7 @@
 
 #include "channel/head.hpp"
 #include "channel/wave.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/text/base64.hpp"
 #include "common/text/hex.hpp"
@@ -28,6 +29,7 @@ constexpr std::array<std::string_view, 7> kStates{"waiting", "fetching", "fetche
 constexpr std::size_t kMostName = 255;
 constexpr std::size_t kMostWhy = 500;
 constexpr std::size_t kMostHost = 64;
+constexpr std::size_t kMaxLabels = 2 * channel::kMostLabels;  // those of the host, and those of one channel
 constexpr double kPermillePerPercent = 10;
 
 Error refused(std::string_view what, std::string_view why) {
@@ -71,8 +73,13 @@ WatcherReport read_watcher_report(std::string_view channel, std::string_view bod
     const json from = parse_report(body);
     const auto stopped = from.find("stopped");
     if (stopped == from.end() || !stopped->is_boolean()) throw refused("stopped", "is not true or false");
-    return {std::string(channel), text_of(from, "name", kMostName), text_of(from, "problem", kMostWhy),
-            stopped->get<bool>(), report_interval(from)};
+    return {std::string(channel),
+            text_of(from, "name", kMostName),
+            text_of(from, "problem", kMostWhy),
+            stopped->get<bool>(),
+            report_interval(from),
+            0,
+            from.contains("source") ? sha256_hex(text_of(from, "source", kMostName)) : ""};
 }
 
 nlohmann::ordered_json watcher_json(const std::optional<WatcherReport>& watcher, std::int64_t now) {
@@ -128,20 +135,23 @@ HostRecord read_host_report(std::string_view channel, std::string_view body, std
     }
     if (from.contains("bytes_per_second")) host.rate = number_of(from, "bytes_per_second");
     const auto labels = from.find("labels");
-    if (labels == from.end() || !labels->is_array() || labels->size() > channel::kMostLabels)
-        throw refused("labels", fmt::format("is not a list of at most {} labels", channel::kMostLabels));
+    if (labels == from.end() || !labels->is_array() || labels->size() > kMaxLabels)
+        throw refused("labels", fmt::format("is not a list of at most {} labels", kMaxLabels));
     for (const json& label : *labels) {
         if (!label.is_string() || !channel::label_problem(label.get<std::string>()).empty())
             throw refused("labels", "contains an invalid label");
         host.labels += (host.labels.empty() ? "" : ",") + label.get<std::string>();
     }
+    if (from.value("pinned", json()) == true)
+        host.labels.append(host.labels.empty() ? "" : ",").append(kPinnedLabel);
     return host;
 }
 
 nlohmann::ordered_json host_json(const ListedHost& host) {
     const HostRecord& report = host.report;
     nlohmann::ordered_json labels = json::array();
-    for (std::string_view rest = report.labels; !rest.empty();) labels.push_back(take_until(rest, ','));
+    for (std::string_view rest = report.labels; !rest.empty() && rest != kPinnedLabel;)
+        labels.push_back(take_until(rest, ','));
     nlohmann::ordered_json out{{"host", report.host},
                                {"name", report.name},
                                {"labels", std::move(labels)},
@@ -157,6 +167,7 @@ nlohmann::ordered_json host_json(const ListedHost& host) {
                                {"seen_at", report.seen_at}};
     if (host.permille) out["percent"] = static_cast<double>(*host.permille) / kPermillePerPercent;
     if (host.rate) out["bytes_per_second"] = *host.rate;
+    if (report.labels.ends_with(kPinnedLabel)) out["pinned"] = true;
     if (report.interval != 0) out["interval"] = report.interval;
     if (!report.digest.empty()) out["digest"] = report.digest;
     if (report.checked_at != 0) out["checked_at"] = report.checked_at;

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "channel/wave.hpp"
 #include "common/base/version.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
@@ -23,6 +24,9 @@ MachineReport read_machine_report(const nlohmann::json& body, std::int64_t now) 
     if (body.contains("free_bytes") && body["free_bytes"].is_number_unsigned())
         report.free_bytes = body["free_bytes"].get<std::uint64_t>();
     report.seen_at = now;
+    for (const std::string& label : body.value("labels", std::vector<std::string>()))
+        if (channel::label_problem(label).empty() && report.labels.size() < channel::kMostLabels)
+            report.labels.push_back(label);
     return report;
 }
 
@@ -46,6 +50,7 @@ void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view q
         Json host{{"host", report.host},
                   {"name", report.name},
                   {"zone", report.zone},
+                  {"labels", report.labels},
                   {"version", report.version},
                   {"free_bytes", report.free_bytes ? Json(*report.free_bytes) : Json()},
                   {"state", machine.state},
@@ -82,14 +87,16 @@ void take_host_reports(const http::Request& request, bool is_trusted, MachineTab
     for (const nlohmann::json& one : body.value("reports", nlohmann::json::array())) {
         http::Request inner = request;
         inner.body = one.at("body").get_ref<const std::string&>();
-        http::Response answer;
-        take(inner, one.at("channel").get_ref<const std::string&>(), answer);
-        is_known = is_known || answer.status == 200;
-        answers.push_back({{"status", answer.status}, {"body", answer.body}});
+        http::Response own;
+        take(inner, one.at("channel").get_ref<const std::string&>(), own);
+        is_known = is_known || own.status == 200;
+        answers.push_back({{"status", own.status}, {"body", own.body}});
     }
+    nlohmann::json answer{{"answers", std::move(answers)}};
+    if (is_trusted && !report.labels.empty()) answer["assigned"] = channels.table.assigned_to(report.labels);
     if (is_known && !has_left && !machines.report(std::move(report)))
         return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
-    answer_json(response, dump_json(nlohmann::json{{"answers", std::move(answers)}}));
+    answer_json(response, dump_json(answer));
 } catch (const nlohmann::json::exception&) {
     answer_error(response, 400, "the body is not the report of a host");
 }

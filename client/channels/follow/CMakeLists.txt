@@ -1,4 +1,5 @@
 add_library(shoal_follow STATIC
+  assigned_channels.cpp
   channel_followers.cpp
   follow_hooks.cpp
   follow_options.cpp

@@ -6,6 +6,7 @@
 #include <exception>
 #include <utility>
 
+#include "channel/channel_name.hpp"
 #include "channel/ed25519.hpp"
 #include "channel/release_item.hpp"
 #include "channel/wave.hpp"
@@ -44,7 +45,9 @@ ChannelFollowers::ChannelFollowers(Engine& engine, client::Swarm& swarm, const f
       host_(store_.host_id(host_name_)),
       random_(std::move(random)),
       fleet_(std::move(fleet)),
-      http_(fleet_.authorizer(), [this] { return host_summary(engine_, host_, host_name_); }) {}
+      http_(fleet_.authorizer(), [this] { return describe_host(); }) {
+    http_.set_labels(assigned_.labels());
+}
 
 ChannelFollowers::~ChannelFollowers() = default;
 
@@ -65,6 +68,7 @@ void ChannelFollowers::load() {
 ChannelFollowers::Followed& ChannelFollowers::insert(FollowRecord record, FollowHooks hooks) {
     Followed one;
     FollowerCalls& calls = *this;
+    record.host_labels = assigned_.labels();
     one.follower = std::make_unique<Follower>(std::move(record), std::move(hooks), host_, calls);
     const std::string name = one.follower->name();
     one.package = std::make_unique<PackageFetch>(name, http_, swarm_, packages_);
@@ -111,7 +115,9 @@ void ChannelFollowers::work(Time now) {
     for (const fetch::HttpLoop::News& news : http_.take()) {
         departures_.take(news, now);
         for (auto& [name, one] : followed_) take(one, news, now);
+        if (auto record = assigned_.take(news)) follow_assigned(std::move(*record));
     }
+    update_assignments();
     for (const HookResult& result : hooks_.collect(now)) {
         for (auto& [name, one] : followed_) {
             if (one.hook != result.torrent) continue;
@@ -177,6 +183,10 @@ void ChannelFollowers::tick(Time now) {
         if (std::exchange(one.fetches, false) || one.reports->is_due(now)) one.changed = true;
         report(one, now, true);
     }
+    if (now >= next_deletion_) {
+        next_deletion_ = now + std::chrono::seconds(10);
+        assigned_.delete_withdrawn();
+    }
     items_.tick(now);
     departures_.tick(now);
     http_.flush();
@@ -197,7 +207,7 @@ void ChannelFollowers::report(Followed& one, Time now, bool all) {
 client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
     return {host_,       host_name_,       view.folder, view.labels,   std::string(name_of(view.state)),
             view.why,    view.current,     view.newest, view.sequence, std::nullopt,
-            view.digest, view.checked_ago, {},          instance_};
+            view.digest, view.checked_ago, {},          instance_,     view.pinned};
 }
 
 void ChannelFollowers::replace_host_id() {
@@ -321,16 +331,15 @@ void ChannelFollowers::follow(const FollowRequest& request) {
     const auto found = followed_.find(name);
     const Follower* const known = found == followed_.end() ? nullptr : found->second.follower.get();
     FollowRecord record = record_after(request, name, known == nullptr ? nullptr : &known->record());
-    for (const auto& [other, one] : followed_)
-        if (other != name && one.follower->record().folder == record.folder)
-            throw Error(ExitCode::kUsage, record.folder, fmt::format("is the directory of '{}'", other),
-                        "choose another directory");
+    require_own_folder(name, record.folder);
     FollowHooks hooks = hooks_for(request, root, known);
     if (known != nullptr && known->record().folder == record.folder) {
+        found->second.follower->choose(record.files, record.pinned);
         found->second.follower->change(file, record.labels, std::move(hooks), record.placement);
         return listen(found->second);
     }
     ReleaseFolders(record.folder, record.placement).open();
+    assigned_.forget(name);
     store_.save(name, record);
     log::info("channel followed", {{"channel", name}, {"folder", record.folder}});
     if (known != nullptr) stop(found->second);
@@ -339,6 +348,67 @@ void ChannelFollowers::follow(const FollowRequest& request) {
     if (record.root == file) return one.follower->go_on();
     one.follower->change(file, record.labels, std::move(hooks), record.placement);
     listen(one);
+}
+
+void ChannelFollowers::require_own_folder(const std::string& channel, const std::string& folder) const {
+    for (const auto& [other, one] : followed_)
+        if (other != channel && one.follower->record().folder == folder)
+            throw Error(ExitCode::kUsage, folder, fmt::format("is the directory of '{}'", other),
+                        "choose another directory");
+}
+
+void ChannelFollowers::follow_assigned(FollowRecord record) {
+    const std::string name = channel::read_signed_root(record.root, "its root").root.name;
+    if (followed_.contains(name)) return;
+    try {
+        if (record.folder.empty())
+            record.folder = plain_folder(fs::path(engine_.session().download_folder) /
+                                         fs::path(channel::channel_file_name(name)).stem());
+        require_own_folder(name, record.folder);
+        if (!assigned_.was_withdrawn(name)) store_.remove_hooks(name);
+        FollowHooks hooks = store_.hooks(name);
+        ReleaseFolders(record.folder, record.placement).open();
+        store_.save(name, record);
+        log::info("channel assigned", {{"channel", name}, {"folder", record.folder}});
+        departures_.cancel(name);
+        insert(std::move(record), std::move(hooks)).follower->go_on();
+        assigned_.forget(name);
+    } catch (const std::exception& failure) {
+        assigned_.note_problem(name, failure.what());
+    }
+}
+
+void ChannelFollowers::update_assignments() {
+    for (auto& [server, names] : http_.take_assigned()) {
+        std::erase_if(names, [this](const std::string& name) { return followed_.contains(name); });
+        assigned_.offer(server, names);
+    }
+    for (auto next = followed_.begin(); next != followed_.end() && assigned_.knows_labels();) {
+        const auto& [name, one] = *next++;
+        if (!one.follower->is_withdrawn()) continue;
+        try {
+            assigned_.withdraw(name, one.follower->record());
+            remove(std::string(name), true);
+        } catch (const Error& failure) {
+            assigned_.note_problem(name, failure.what());
+        }
+    }
+}
+
+void ChannelFollowers::set_labels(std::vector<std::string> labels) {
+    if (labels == assigned_.labels() && assigned_.knows_labels()) return;
+    assigned_.set_labels(std::move(labels));
+    http_.set_labels(assigned_.labels());
+    for (auto& [name, one] : followed_) one.follower->set_host_labels(assigned_.labels());
+    update_assignments();
+    report_host(std::chrono::steady_clock::now());
+}
+
+nlohmann::json ChannelFollowers::describe_host() const {
+    nlohmann::json summary = host_summary(engine_, host_, host_name_);
+    summary["labels"] = assigned_.labels();
+    if (const std::string problem = assigned_.problem(); !problem.empty()) summary["problem"] = problem;
+    return summary;
 }
 
 void ChannelFollowers::stop(Followed& one) {
@@ -350,20 +420,25 @@ void ChannelFollowers::stop(Followed& one) {
 }
 
 void ChannelFollowers::unfollow(std::string_view channel) {
-    const auto found = followed_.find(channel);
-    if (found == followed_.end())
+    if (!followed_.contains(channel))
         throw Error(ExitCode::kUsage, channel, "is not followed here",
                     "'shoal follow' lists the followed channels");
+    remove(std::string(channel), false);
+    assigned_.decline(std::string(channel));
+    has_unfollowed_ = true;
+}
+
+void ChannelFollowers::remove(const std::string& channel, bool keeps_hooks) {
+    const auto found = followed_.find(channel);
     Followed& one = found->second;
     // First what a restart would read.
     const FollowRecord& record = one.follower->record();
-    store_.remove(channel, record.releases.all().empty() ? nullptr : &record);
+    store_.remove(channel, record.releases.all().empty() ? nullptr : &record, keeps_hooks);
     stop(one);
     departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
                     std::chrono::steady_clock::now());
     followed_.erase(found);
-    has_unfollowed_ = true;
-    log::info("channel unfollowed", {{"channel", std::string(channel)}});
+    log::info("channel unfollowed", {{"channel", channel}});
 }
 
 std::vector<FollowView> ChannelFollowers::followed() const {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "channel/publication.hpp"
+#include "client/channels/follow/assigned_channels.hpp"
 #include "client/channels/follow/follow_store.hpp"
 #include "client/channels/follow/follower.hpp"
 #include "client/channels/follow/item_exchange.hpp"
@@ -61,8 +62,9 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     void unfollow(std::string_view channel) override;
     [[nodiscard]] std::vector<FollowView> followed() const override;
     [[nodiscard]] HostView host() const override {
-        return {host_, http_.report_failure(fleet_.trackers({}))};
+        return {host_, http_.report_failure(fleet_.trackers({})), assigned_.labels()};
     }
+    void set_labels(std::vector<std::string> labels) override;
     void report_now() override;
     std::vector<UnfollowedRelease> clean(std::string_view channel, ReleaseDeletion deletion) override {
         return clean_unfollowed(store_, channel, deletion);
@@ -102,6 +104,13 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
                                         const Follower* known) const;
     /// Stops a follower without touching its record. Its releases stay.
     void stop(Followed& one);
+    /// @param keeps_hooks  for the next time that it is assigned
+    void remove(const std::string& channel, bool keeps_hooks);
+    void follow_assigned(FollowRecord record);
+    /// Asks for the roots of the channels that trackers have listed, and leaves those that are withdrawn.
+    void update_assignments();
+    void require_own_folder(const std::string& channel, const std::string& folder) const;
+    [[nodiscard]] nlohmann::json describe_host() const;
     [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
     void listen(Followed& one);
     /// A member of a fleet has a token instead.
@@ -145,6 +154,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     std::function<double()> random_;
     client::FleetAccess fleet_;
     client::TrackerLinks http_;
+    AssignedChannels assigned_{store_, http_, fleet_};
+    Time next_deletion_{};
     Time next_host_report_{};
     HookRunner hooks_;
     client::FileJobs jobs_;

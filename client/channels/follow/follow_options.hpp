@@ -19,6 +19,9 @@ std::string plain_folder(const std::string& folder);
 /// @param before  null: the channel is not followed yet
 FollowRecord record_after(const FollowRequest& request, const std::string& name, const FollowRecord* before);
 
+/// Throws Error (kUsage) for too many labels, or an invalid one.
+void require_labels(const std::vector<std::string>& labels);
+
 /// Hooks run on the content that the root's keys sign. So a caller who may not set hooks may replace the root
 /// of a channel that has some only with its verified successor. Throws Error (kRefused) otherwise.
 void check_root_change(const Follower& follower, const channel::SignedRoot& offered);

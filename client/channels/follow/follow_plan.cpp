@@ -102,7 +102,7 @@ FollowAction next_action(const Assignment& assignment, const Observed& observed)
 
 std::optional<channel::ReleaseName> Assignment::due() const {
     if (head == nullptr) return std::nullopt;
-    const bool waits = head->wave && !channel::is_in(*head->wave, root.name, host, record.labels);
+    const bool waits = head->wave && !channel::is_in(*head->wave, root.name, host, record.all_labels());
     return waits ? head->wave->others : head->newest();
 }
 

@@ -56,6 +56,8 @@ json release_json(const LocalRelease& release) {
              {"root", encode_base64(release.root)}, {"single_file", release.single_file},
              {"complete", release.complete},        {"healthy", release.healthy},
              {"used_at", release.used_at},          {"adopted", release.adopted}};
+    if (!release.files.empty()) out["files"] = release.files;
+    if (release.superseded) out["superseded"] = true;
     if (release.signed_bytes.empty()) return out;
     out["signed"] = encode_base64(release.signed_bytes);
     out["signature"] = encode_base64(release.signature);
@@ -73,6 +75,8 @@ LocalRelease release_from(const json& from) {
     release.complete = from.at("complete").get<bool>();
     release.healthy = from.at("healthy").get<bool>();
     release.adopted = from.value("adopted", false);  // older ones lack it
+    release.files = from.value("files", std::vector<std::string>());
+    release.superseded = from.value("superseded", false);
     release.used_at = from.at("used_at").get<std::int64_t>();
     if (from.contains("signed")) {
         release.signed_bytes = bytes_of(from, "signed");
@@ -86,6 +90,25 @@ LocalRelease release_from(const json& from) {
     return release;
 }
 
+std::vector<std::string> FollowRecord::all_labels() const {
+    std::vector<std::string> all = labels;
+    for (const std::string& label : host_labels)
+        if (!std::ranges::contains(all, label)) all.push_back(label);
+    return all;
+}
+
+FollowRecord FollowRecord::settings() const {
+    FollowRecord record;
+    record.root = root;
+    record.folder = folder;
+    record.placement = placement;
+    record.labels = labels;
+    record.files = files;
+    record.pinned = pinned;
+    record.assigned = assigned;
+    return record;
+}
+
 std::string write_record(const FollowRecord& record) {
     json releases = json::array();
     for (const LocalRelease& release : record.releases.all()) releases.push_back(release_json(release));
@@ -95,6 +118,9 @@ std::string write_record(const FollowRecord& record) {
                    {"exchange", record.placement == Placement::kExchange},
                    {"copy", record.placement == Placement::kCopy},
                    {"labels", record.labels},
+                   {"files", record.files},
+                   {"pinned", record.pinned ? name_json(*record.pinned) : json()},
+                   {"assigned", record.assigned},
                    {"ratchet", encode_base64(record.ratchet)},
                    {"head", encode_base64(record.head)},
                    {"releases", std::move(releases)},
@@ -118,6 +144,10 @@ FollowRecord read_follow_record(const std::string& text) {
         if (from.value("exchange", false)) record.placement = Placement::kExchange;  // older ones lack it
         if (from.value("copy", false)) record.placement = Placement::kCopy;
         record.labels = from.at("labels").get<std::vector<std::string>>();
+        record.files = from.value("files", std::vector<std::string>());
+        if (const json pinned = from.value("pinned", json()); !pinned.is_null())
+            record.pinned = name_from(pinned);
+        record.assigned = from.value("assigned", false);
         record.ratchet = bytes_of(from, "ratchet");
         record.head = bytes_of(from, "head");
         for (const json& release : from.at("releases")) record.releases.add(release_from(release));

@@ -21,8 +21,12 @@ struct FollowRecord {
     std::string folder;
     Placement placement = Placement::kLink;
     std::vector<std::string> labels;
-    std::string ratchet;  ///< channel::Ratchet's
-    std::string head;     ///< the newest that was believed; empty: none
+    std::vector<std::string> host_labels;  ///< not stored here
+    std::vector<std::string> files;        ///< sorted globs, which take precedence over those of the root
+    std::optional<channel::ReleaseName> pinned;
+    bool assigned = false;  ///< it is followed only for as long as the root has one of the host's labels
+    std::string ratchet;    ///< channel::Ratchet's
+    std::string head;       ///< the newest that was believed; empty: none
     LocalReleases releases;
     /// The release of which those who use it were told last, and whether that is over.
     std::optional<channel::ReleaseName> told;
@@ -33,6 +37,11 @@ struct FollowRecord {
     /// The numbers of the last releases whose switch has failed here. They stay after a release is deleted,
     /// because the fleet may return to it.
     std::set<std::int64_t> failed_switches;
+
+    /// Those of the channel and of the host, each once.
+    [[nodiscard]] std::vector<std::string> all_labels() const;
+    /// Returns a record with only its root and the user's choices.
+    [[nodiscard]] FollowRecord settings() const;
 
     void note_failed_switch(std::int64_t number) {
         constexpr std::size_t kMaxNumbers = 100;

@@ -25,6 +25,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostBytes = 4u << 20;
 constexpr const char* kFolder = "channels";
 constexpr const char* kHost = "host";
+constexpr const char* kAssignments = "assignments";
 constexpr const char* kBackupNote = "joined";
 
 /// "camera/latest" -> "camera+latest": no name of a channel holds a '+'.
@@ -77,15 +78,11 @@ void FollowStore::save(std::string_view channel, const FollowRecord& record) con
 
 void FollowStore::back_up(std::string_view channel, const FollowRecord& record) const try {
     if (backup_.empty()) return;
-    FollowRecord settings;
-    settings.root = record.root;
-    settings.folder = record.folder;
-    settings.placement = record.placement;
-    settings.labels = record.labels;
     const std::string hooks_name = file_name(channel, ".hooks");
-    const std::map<std::string, std::string> files{{file_name(channel, ".json"), write_record(settings)},
-                                                   {hooks_name, write_hooks(hooks(channel))},
-                                                   {kHost, read_file(folder_ / kHost, kMostBytes)}};
+    const std::map<std::string, std::string> files{
+        {file_name(channel, ".json"), write_record(record.settings())},
+        {hooks_name, write_hooks(hooks(channel))},
+        {kHost, read_file(folder_ / kHost, kMostBytes)}};
     std::string all;
     for (const auto& [name, text] : files) all += text;
     std::string& stored = backed_up_[std::string(channel)];
@@ -99,17 +96,31 @@ void FollowStore::back_up(std::string_view channel, const FollowRecord& record) 
                  {{"channel", std::string(channel)}, {"why", failure.what()}});
 }
 
-void FollowStore::remove(std::string_view channel, const FollowRecord* left) const {
+void FollowStore::remove(std::string_view channel, const FollowRecord* left, bool keeps_hooks) const {
     backed_up_.erase(std::string(channel));
-    for (const char* const ending : {".json", ".hooks"})
-        if (!backup_.empty()) remove_file(backup_ / kFolder / file_name(channel, ending));
+    for (const std::string_view ending : {".json", ".hooks"})
+        if (!backup_.empty() && !(keeps_hooks && ending == ".hooks"))
+            remove_file(backup_ / kFolder / file_name(channel, ending));
     // Unlike save_unfollowed(), this needs no free space.
     if (std::error_code ignored; left != nullptr)
         std::filesystem::rename(folder_ / file_name(channel, ".json"), folder_ / unfollowed_name(*left),
                                 ignored);
     remove_file(folder_ / file_name(channel, ".json"));
-    remove_hooks(channel);
+    if (!keeps_hooks) remove_hooks(channel);
     sync_folder(folder_);
+}
+
+std::string FollowStore::assignments() const {
+    return fs::exists(folder_ / kAssignments) ? read_file(folder_ / kAssignments, kMostBytes) : "";
+}
+
+void FollowStore::save_assignments(const std::string& text) const {
+    write_file_atomically(folder_ / kAssignments, text, Overwrite::kYes, 0600);
+    if (backup_.empty()) return;
+    make_directories(backup_ / kFolder);
+    for (const char* const name : {kHost, kAssignments})
+        write_file_atomically(backup_ / kFolder / name, read_file(folder_ / name, kMostBytes),
+                              Overwrite::kYes, 0600);
 }
 
 void FollowStore::save_unfollowed(const FollowRecord& record) const {

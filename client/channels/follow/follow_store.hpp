@@ -28,7 +28,11 @@ class FollowStore {
     void forget_unfollowed(const FollowRecord& record) const;
     void save(std::string_view channel, const FollowRecord& record) const;
     /// @param left  its record, if that is to stay as an unfollowed one
-    void remove(std::string_view channel, const FollowRecord* left = nullptr) const;
+    void remove(std::string_view channel, const FollowRecord* left = nullptr, bool keeps_hooks = false) const;
+
+    /// The text that AssignedChannels stores; empty: none.
+    [[nodiscard]] std::string assignments() const;
+    void save_assignments(const std::string& text) const;
     /// On a joined host, copies a channel's settings and the host's id to backup_directory(), unless they are
     /// there already. save() does that too. A failure is only logged.
     void back_up(std::string_view channel, const FollowRecord& record) const;

@@ -27,7 +27,9 @@ FollowView view_of(const Assignment& assignment, const FollowHooks& hooks, const
     view.channel = assignment.root.name;
     view.folder = record.folder;
     view.placement = record.placement;
-    view.labels = record.labels;
+    view.labels = record.all_labels();
+    view.pinned = record.pinned.has_value();
+    view.assigned = record.assigned;
     view.check = hooks.check;
     view.on_switch = hooks.on_switch;
     view.health = hooks.health;
@@ -38,7 +40,7 @@ FollowView view_of(const Assignment& assignment, const FollowHooks& hooks, const
     view.state = state_of(assignment, current);
     view.current = current == nullptr ? 0 : current->name.number;
     for (const LocalRelease& release : record.releases.all())
-        if (release.complete) view.kept.push_back(release.name.number);
+        if (release.complete && !release.superseded) view.kept.push_back(release.name.number);
     if (assignment.head == nullptr) return view;
     view.newest = assignment.head->release;
     view.digest = hex(channel::view(assignment.head->digest));
@@ -82,7 +84,7 @@ double download_progress(const TorrentView& torrent) {
     if (torrent.size == 0) return 0;
     // `left` falls only with each complete piece, so the bytes that were received count if they are more.
     constexpr double kAlmostAll = 0.999;
-    const auto size = static_cast<double>(torrent.size);
+    const auto size = static_cast<double>(torrent.size_wanted > 0 ? torrent.size_wanted : torrent.size);
     const double received = static_cast<double>(torrent.downloaded) - static_cast<double>(torrent.corrupt);
     return std::max(1 - static_cast<double>(torrent.left) / size, std::min(received / size, kAlmostAll));
 }

@@ -31,7 +31,9 @@ Follower::Follower(FollowRecord record, FollowHooks hooks, std::string host, Fol
       kept_(trust_.root(), record_, calls_.engine(),
             {[this] { save(); }, [this](const fs::path& folder) { calls_.delete_later(folder); }}),
       fetch_(trust_.root().name, *this, calls_, record_, kept_, [this] { save(); }),
-      hooks_(trust_.root().name, std::move(hooks), *this, calls_, record_) {}
+      hooks_(trust_.root().name, std::move(hooks), *this, calls_, record_) {
+    update_pinned_head();
+}
 
 void Follower::changed() {
     unsaved_ = true;
@@ -45,7 +47,37 @@ void Follower::save() {
 }
 
 Assignment Follower::assignment() const {
-    return {record_, root(), head() ? &head()->head : nullptr, host_, state_};
+    const channel::Head* const followed = !head() ? nullptr : pinned_head_ ? &*pinned_head_ : &head()->head;
+    return {record_, root(), followed, host_, state_};
+}
+
+std::vector<std::string> Follower::part() const {
+    if (!record_.files.empty()) return record_.files;
+    return channel::files_for(root().hosts, record_.host_labels).value_or(std::vector<std::string>());
+}
+
+void Follower::update_pinned_head() {
+    pinned_head_.reset();
+    if (!record_.pinned || !head()) return;
+    channel::Head& own = pinned_head_.emplace(head()->head);
+    own.sequence = INT64_MAX;
+    own.release = record_.pinned->number;
+    own.digest = record_.pinned->digest;
+    own.wave.reset();
+}
+
+void Follower::choose(std::vector<std::string> files, std::optional<channel::ReleaseName> pinned) {
+    record_.files = std::move(files);
+    record_.pinned = pinned;
+    update_pinned_head();
+}
+
+void Follower::set_host_labels(std::vector<std::string> labels) {
+    const auto before = assignment().due();
+    record_.host_labels = std::move(labels);
+    if (assignment().due() != before) record_.end_rejection();
+    changed();
+    guarded([this] { reconcile(); });
 }
 
 void Follower::guarded(const std::function<void()>& what) {
@@ -60,8 +92,10 @@ void Follower::guarded(const std::function<void()>& what) {
         again_at_ = calls_.engine().steady_now() + kAgain;
         const TroubleReason reason = reason_of(failure);
         const bool repeats = std::exchange(last_trouble_, trouble_) == trouble_;
-        trouble_lasts_ =
-            reason == TroubleReason::kNotPermitted || (repeats && reason != TroubleReason::kOther);
+        const auto* const error = dynamic_cast<const Error*>(&failure);
+        const bool matches_no_file = error != nullptr && error->code() == ExitCode::kUsage;
+        trouble_lasts_ = matches_no_file || reason == TroubleReason::kNotPermitted ||
+                         (repeats && reason != TroubleReason::kOther);
         calls_.changed(*this);
         if (reason == TroubleReason::kDiskFull) make_room(failure.what(), client::missing_bytes_of(failure));
     }
@@ -144,6 +178,13 @@ void Follower::reconcile() {
     const std::int64_t now = calls_.engine().steady_now();
     again_at_ = now + kObserveEvery;
     trouble_.clear();
+    if (is_withdrawn()) return;
+    if (const bool is_other = part() != kept_.files(); kept_.select(part())) {
+        stop();
+        state_ = {};
+        if (is_other) record_.end_rejection();
+        changed();
+    }
     while (trouble_.empty()) {
         const Observed seen = observe();
         const Plan next = plan(assignment(), seen);
@@ -206,8 +247,10 @@ std::string Follower::take_head(std::string_view bytes, HeadSource source, std::
         if (!answer.is_new) return;
         space_.end();
         trust_.write_to(record_);
-        state_ = after_head({record_, root(), replaced ? &replaced->head : nullptr, host_, state_},
-                            head()->head, answer.continues, activity(), record_);
+        update_pinned_head();
+        if (!record_.pinned)
+            state_ = after_head({record_, root(), replaced ? &replaced->head : nullptr, host_, state_},
+                                head()->head, answer.continues, activity(), record_);
         last_trouble_.clear();
         changed();
         log::info("new head", {{"channel", name()},
@@ -223,7 +266,8 @@ bool Follower::take_root(std::string_view file) {
     if (!trust_.offer_root(file)) return false;
     trust_.write_to(record_);
     // The key of the interim release may be revoked.
-    if (std::exchange(state_.interim, std::nullopt)) guarded([this] { reconcile(); });
+    if (std::exchange(state_.interim, std::nullopt) || part() != kept_.files())
+        guarded([this] { reconcile(); });
     save();
     if (const std::string again = trust_.take_refused(); !again.empty()) take_head(again);
     return true;
@@ -412,6 +456,8 @@ void Follower::leave() {
 FollowView Follower::view() const {
     const LocalRelease* const used = kept_.current();
     FollowView view = view_of(assignment(), hooks(), used, calls_.engine().now());
+    view.sequence = sequence();
+    view.files = kept_.files();
     view.refused = trust_.refused();
     view.head_refusal = trust_.standstill();
     if (const auto passed_at = hooks_.health().passed_at())
@@ -434,7 +480,7 @@ FollowView Follower::view() const {
 
 std::optional<TorrentNumber> Follower::download() const {
     const LocalRelease* const next =
-        head() ? record_.releases.find(state_.interim.value_or(head()->head.newest())) : nullptr;
+        head() ? record_.releases.find(state_.interim.value_or(assignment().head->newest())) : nullptr;
     return next == nullptr || next->complete ? std::nullopt : kept_.torrent_of(*next);
 }
 

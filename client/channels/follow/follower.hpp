@@ -70,6 +70,14 @@ class Follower {
     /// @param root  believed as the first one was, whatever roots are between; an older one changes nothing
     void change(std::string_view root, std::vector<std::string> labels, FollowHooks hooks,
                 Placement placement);
+    /// Takes the part and the pin that the operator has chosen. Call change() next.
+    void choose(std::vector<std::string> files, std::optional<channel::ReleaseName> pinned);
+    void set_host_labels(std::vector<std::string> labels);
+    /// Whether it was assigned to this host, and its root no longer says so.
+    [[nodiscard]] bool is_withdrawn() const {
+        return record_.assigned && !channel::files_for(root().hosts, record_.host_labels);
+    }
+
     /// Does it wait for the manifest of this release?
     [[nodiscard]] bool asks_for(const channel::ReleaseName& name) const { return fetch_.asks_for(name); }
     /// @param content  what to start from in place of the current release; empty: that
@@ -107,6 +115,10 @@ class Follower {
     void make_room(const std::string& why, std::uint64_t missing, bool fails_host = true);
     void keep_reserve(std::int64_t now);
     [[nodiscard]] Assignment assignment() const;
+    /// Returns the globs for the part of each release that this host is to have.
+    [[nodiscard]] std::vector<std::string> part() const;
+    /// Makes the plan see a head that names the pinned release, and that never changes.
+    void update_pinned_head();
     [[nodiscard]] KeptReleases::Wanted wanted() const {
         return std::bind_front(&Assignment::wants, assignment());
     }
@@ -138,6 +150,7 @@ class Follower {
     RepairLimit repairs_;
     ReleaseHooks hooks_;
     SpaceShortage space_;
+    std::optional<channel::Head> pinned_head_;
     PlanState state_;
     int discarded_ = 0;         ///< downloads that have filled the disk, since one has ended
     std::string trouble_;       ///< what holds it up, beside fetch_'s own

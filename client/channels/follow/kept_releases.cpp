@@ -1,5 +1,6 @@
 #include "client/channels/follow/kept_releases.hpp"
 
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -208,11 +209,27 @@ bool KeptReleases::current_was_changed(const LocalRelease& release) {
     return current_differs_ = !is_linked_tree(folders_.link(), folders_.path(release.target()));
 }
 
+bool KeptReleases::select(std::vector<std::string> files) {
+    files_ = std::move(files);
+    bool any = false;
+    for (const LocalRelease& one : record_.releases.all()) {
+        if (one.files == files_ || one.superseded) continue;
+        LocalRelease& release = *record_.releases.find(one.name);
+        const bool was_told = record_.told == release.name;
+        release.name.digest = sha256(
+            fmt::format("{} {} {}", channel::view(release.name.digest), release.folder, engine_.now()));
+        if (was_told) record_.told = release.name;
+        release.signed_bytes.clear();
+        any = release.superseded = true;
+    }
+    return any;
+}
+
 LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
     const channel::ReleaseName name = release.name();
-    LocalRelease& entry = record_.releases.enter(name, hash_of(release.release), [&] {
-        return folders_.free_name(name.number, hex(channel::view(name.digest)));
-    });
+    LocalRelease& entry = record_.releases.enter(
+        name, hash_of(release.release),
+        [&] { return folders_.free_name(name.number, hex(channel::view(name.digest))); }, files_);
     entry.publisher = channel::key_name(release.signature.id);
     entry.previous = release.release.previous;
     entry.signed_bytes = release.bytes;
@@ -255,8 +272,12 @@ bool KeptReleases::tidy(std::size_t keep, const Wanted& wanted) {
     // Nothing repairs an older release that the disk has damaged, and a rollback would download it anyway.
     for (const LocalRelease& release : record_.releases.all()) {
         const auto torrent = release.complete ? torrent_of(release) : std::nullopt;
-        if (torrent && !engine_.view(*torrent).damage.empty() && !wanted(release.name) &&
-            !folders_.is_current(release.target()) && std::ranges::count(spare, release.name) == 0)
+        const bool is_useless =
+            (torrent && !engine_.view(*torrent).damage.empty()) ||
+            (release.superseded && current() != nullptr && !current()->superseded && current()->healthy);
+        if (is_useless && !wanted(release.name) && &release != current() &&
+            (release.superseded || !folders_.is_current(release.target())) &&
+            std::ranges::count(spare, release.name) == 0)
             spare.push_back(release.name);
     }
     bool any = false;
@@ -303,7 +324,9 @@ void KeptReleases::remove(const LocalRelease& release) {
             std::set<std::string, std::less<>> paths;
             for (FileView& file : engine_.files(*torrent)) paths.insert(std::move(file.path));
             if (!paths.empty())
-                lists = [paths = std::move(paths)](std::string_view path) { return paths.contains(path); };
+                lists = [paths = std::move(paths), parts = release.parts_file()](std::string_view path) {
+                    return paths.contains(path) || path == parts;
+                };
             engine_.remove(*torrent, false);
         }
         if (!release.complete) keep_partial(release);

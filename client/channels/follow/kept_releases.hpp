@@ -68,6 +68,11 @@ class KeptReleases {
     /// With Placement::kExchange, checks whether `current` differs from the release that it shows.
     [[nodiscard]] bool current_was_changed(const LocalRelease& release);
 
+    /// Chooses the part of each release that the host takes. A release with another part stays as an older
+    /// one, so that the new part gets a directory and a switch of its own.
+    /// @return whether the record has changed; that is not saved yet
+    bool select(std::vector<std::string> files);
+    [[nodiscard]] const std::vector<std::string>& files() const { return files_; }
     /// Its entry, a new one where it has none.
     LocalRelease& enter(const channel::SignedRelease& release);
     /// It is to be fetched again into its folder.
@@ -118,6 +123,7 @@ class KeptReleases {
     Calls calls_;
     ReleaseFolders folders_;
     ReleaseReaders readers_;
+    std::vector<std::string> files_;
     std::string repaired_damage_;
     std::int64_t started_at_;
     std::map<std::string, std::int64_t> replaced_at_;  ///< by directory: when it ceased to be current

@@ -29,10 +29,6 @@ const LocalRelease* LocalReleases::with_digest(const channel::Sha256& digest) co
     return last_of([&](const LocalRelease& one) { return one.name.digest == digest; });
 }
 
-const LocalRelease* LocalReleases::with_hash(std::string_view hash) const {
-    return last_of([&](const LocalRelease& one) { return one.hash == hash; });
-}
-
 const LocalRelease* LocalReleases::last_healthy(const channel::ReleaseName& other,
                                                 const std::vector<channel::PublicKey>& publishers,
                                                 std::int64_t max_number) const {
@@ -54,14 +50,18 @@ bool LocalReleases::shares_folder(const LocalRelease& release) const {
 }
 
 LocalRelease& LocalReleases::enter(const channel::ReleaseName& name, const std::string& hash,
-                                   const std::function<std::string()>& folder) {
+                                   const std::function<std::string()>& folder,
+                                   const std::vector<std::string>& files) {
     if (LocalRelease* const there = find(name)) return *there;
     LocalRelease fresh;
-    if (const LocalRelease* const twin = with_hash(hash)) {
+    if (const LocalRelease* const twin =
+            last_of([&](const LocalRelease& one) { return one.hash == hash && one.files == files; })) {
         fresh = *twin;
         fresh.used_at = 0;
+        fresh.superseded = false;
     } else {
         fresh.hash = hash;
+        fresh.files = files;
         fresh.folder = folder();
     }
     fresh.name = name;

@@ -30,7 +30,12 @@ struct LocalRelease {
     /// noted them.
     std::string signed_bytes{};
     std::string signature{};
+    std::vector<std::string> files{};  ///< globs for the part that it has; empty: all
+    /// The host now takes another part of this release, which has got its name. This one has another digest.
+    bool superseded = false;
 
+    /// In its folder: what its pieces hold of the files that it does not take.
+    [[nodiscard]] std::string parts_file() const { return "." + hash + ".parts"; }
     /// Where `current` leads: to the folder with the files, whatever the content is called.
     [[nodiscard]] const std::string& target() const { return single_file ? folder : root; }
 };
@@ -45,14 +50,14 @@ class LocalReleases {
     /// its folder.
     /// @param folder  tells the name of a new one
     LocalRelease& enter(const channel::ReleaseName& name, const std::string& hash,
-                        const std::function<std::string()>& folder);
+                        const std::function<std::string()>& folder,
+                        const std::vector<std::string>& files = {});
     void remove(const channel::ReleaseName& name);
 
     /// Null where it is not here.
     [[nodiscard]] LocalRelease* find(const channel::ReleaseName& name);
     [[nodiscard]] const LocalRelease* find(const channel::ReleaseName& name) const;
     [[nodiscard]] const LocalRelease* with_digest(const channel::Sha256& digest) const;
-    [[nodiscard]] const LocalRelease* with_hash(std::string_view hash) const;
     /// Of those that `fits`, the one that was switched to last; null where there is none.
     [[nodiscard]] const LocalRelease* last_of(const std::function<bool(const LocalRelease&)>& fits) const;
     /// The last healthy one but `other`, and but those of a publisher who is none any more.

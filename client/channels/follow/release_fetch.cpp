@@ -12,6 +12,7 @@
 #include "client/channels/follow/release_request.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/file_selection.hpp"
 #include "client/content/free_space.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
@@ -147,6 +148,7 @@ void ReleaseFetch::take_package(std::string_view bytes, const channel::Root& roo
 void ReleaseFetch::fetch_package(channel::Package package, const std::string& content) {
     in_vain_ = 0;
     const manifest::Manifest facts = manifest::parse_manifest(package.manifest, "the release");
+    const std::vector<std::int8_t> choices = client::select_files(facts, kept_.files()).choices;
     released_ = package.release;
     LocalRelease& release = kept_.enter(package.release);
     release.root = release.folder + "/" + facts.name;
@@ -154,11 +156,18 @@ void ReleaseFetch::fetch_package(channel::Package package, const std::string& co
     AddRequest request;
     request.manifest = std::move(package.manifest);
     request.reuse = content;
+    request.choose = [&choices](std::uint32_t) {
+        TorrentChange change;
+        for (std::uint32_t file = 0; file < choices.size(); ++file)
+            if (choices[file] == client::kUnwanted) change.wanted.emplace_back(file, false);
+        return change;
+    };
     fetch(release, std::move(request));
 }
 
 void ReleaseFetch::take_release(const channel::SignedRelease& release, const channel::Root& root,
                                 const std::vector<std::string>& peers) {
+    if (!kept_.files().empty()) return;  // a part cannot be chosen without the manifest
     log::info("downloading a release without a tracker",
               {{"channel", channel_}, {"release", std::to_string(release.release.number)}});
     released_ = release;

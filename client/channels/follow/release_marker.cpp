@@ -61,7 +61,8 @@ bool holds_only_content(const fs::path& channel_folder, const LocalRelease& rele
     return std::all_of(fs::directory_iterator(channel_folder / release.folder), fs::directory_iterator(),
                        [&](const fs::directory_entry& entry) {
                            const std::string name = entry.path().filename();
-                           return name.starts_with(".shoal-") || release.root == release.folder + "/" + name;
+                           return name.starts_with(".shoal-") || name == release.parts_file() ||
+                                  release.root == release.folder + "/" + name;
                        });
 }
 

@@ -1,4 +1,5 @@
 add_library(shoal_publish STATIC
+  assign.cpp named_release.cpp release_diff.cpp
   change_plan.cpp channel_file.cpp channel_root.cpp channel_state.cpp current_release.cpp fleet_channels.cpp fleet_wait.cpp
   follow_request.cpp key_files.cpp local_daemon.cpp publish.cpp publisher.cpp
   release_content.cpp release_layout.cpp renew.cpp rollback.cpp rollout.cpp settled_files.cpp

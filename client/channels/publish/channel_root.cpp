@@ -183,6 +183,7 @@ DraftFile create_root(const RootOptions& options) {
     root.keep = options.keep.value_or(root.keep);
     root.threshold = options.threshold.value_or(root.threshold);
     root.trackers = options.trackers;
+    if (before) root.hosts = before->root.hosts;
     std::vector<RootKey> signers = load_root_keys(options.roots);
     for (const RootKey& key : signers) root.root_keys.push_back(key.open);
     root.publish_keys = load_public_keys(options.publishers);
@@ -209,7 +210,7 @@ DraftFile create_root(const RootOptions& options) {
 
 DraftFile change_root_settings(const SignedRoot& current, const fs::path& output,
                                const RootOptions& options) {
-    require(options.keep || options.expires || options.renews, "--keep or --expires",
+    require(options.keep || options.expires || options.renews || options.hosts, "--keep or --expires",
             "pass the setting to change");
     require(!options.roots.empty(), "--root", "pass the secret root key to sign with");
     Root root = current.root;
@@ -217,7 +218,9 @@ DraftFile change_root_settings(const SignedRoot& current, const fs::path& output
     if (options.expires) root.lifetime = whole_seconds(*options.expires, "--expires");
     if (options.renews)
         root.expires = std::time(nullptr) + whole_seconds(options.root_expires, "--root-expires");
-    if (!options.renews && root.keep == current.root.keep && root.lifetime == current.root.lifetime)
+    root.hosts = options.hosts.value_or(root.hosts);
+    if (!options.renews && root.hosts == current.root.hosts && root.keep == current.root.keep &&
+        root.lifetime == current.root.lifetime)
         return {output, RootDraft(channel::write_signed_root(current), output.string())};
     ++root.version;
     RootDraft draft(std::move(root), current);

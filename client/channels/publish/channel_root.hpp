@@ -25,7 +25,8 @@ struct RootOptions {
     std::optional<std::int64_t> keep;
     std::optional<std::chrono::milliseconds> expires;
     std::chrono::milliseconds root_expires = std::chrono::hours(365 * 24);
-    bool renews = false;  ///< change_root_settings() applies `root_expires`
+    bool renews = false;                                  ///< change_root_settings() applies `root_expires`
+    std::optional<std::vector<channel::HostRule>> hosts;  ///< the same; none: as before
     std::optional<std::filesystem::path> after;
     std::optional<std::filesystem::path> output;
     FleetAccess fleet;

@@ -68,6 +68,7 @@ ChannelState read_state(const ChannelControl& control, const StopSignal& stop, c
     const Clock::time_point until = Clock::now() + std::chrono::seconds(30);
     for (bool first = true;; first = false) {
         ChannelState state{control.current(), control.history(), control.hosts()};
+        state.pinned = std::erase_if(state.hosts, std::mem_fn(&HostStatus::pinned));
         // A follower's report may have brought a later head while this was read.
         const bool outdated = state.current && state.current->at_trackers &&
                               state.history.sequence > state.current->said.head.head.sequence;

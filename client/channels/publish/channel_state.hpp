@@ -14,6 +14,7 @@ struct ChannelState {
     std::optional<CurrentHead> current;
     ChannelTrackers::History history;
     std::vector<HostStatus> hosts;
+    std::size_t pinned = 0;  ///< further hosts, which no change reaches
 
     /// These two are higher than any that the trackers, this host or the followers know.
     [[nodiscard]] std::int64_t next_release() const;

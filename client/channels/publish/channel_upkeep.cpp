@@ -15,10 +15,11 @@ ChannelUpkeep::ChannelUpkeep(const PublisherOptions& channel, WatchWarnings& war
       warnings_(warnings),
       publisher_(std::make_unique<Publisher>(channel, Signs::kReleases, std::ref(warnings))) {}
 
-void ChannelUpkeep::start_heartbeat() {
+void ChannelUpkeep::start_heartbeat(const std::string& directory) {
+    directory_ = directory;
     heartbeat_ = std::make_unique<WatcherHeartbeat>(
         publisher_->root(), channel_.fleet,
-        channel_.token.empty() ? std::string() : read_secret(channel_.token));
+        channel_.token.empty() ? std::string() : read_secret(channel_.token), directory);
 }
 
 void ChannelUpkeep::maintain(ReleaseRule& rule, Seeder& seeder, bool has_problem) {
@@ -76,7 +77,7 @@ bool ChannelUpkeep::follow_root() {
     const ChannelFile newest = load_newest_channel(channel_.channel, channel_.fleet, std::ref(warnings_));
     if (newest.root.root.version <= publisher_->root().version) return false;
     publisher_ = std::make_unique<Publisher>(channel_, Signs::kReleases, std::ref(warnings_));
-    start_heartbeat();
+    start_heartbeat(directory_);
     return true;
 }
 

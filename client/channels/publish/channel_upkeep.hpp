@@ -22,7 +22,7 @@ class ChannelUpkeep {
     /// The reference is valid until the next maintain().
     [[nodiscard]] const Publisher& publisher() const { return *publisher_; }
     /// Throws Error if the token cannot be read.
-    void start_heartbeat();
+    void start_heartbeat(const std::string& directory);
     /// Only after start_heartbeat().
     WatcherHeartbeat& heartbeat() { return *heartbeat_; }
 
@@ -50,6 +50,7 @@ class ChannelUpkeep {
     const PublisherOptions& channel_;
     WatchWarnings& warnings_;
     std::unique_ptr<Publisher> publisher_;
+    std::string directory_;  ///< that is watched
     std::unique_ptr<WatcherHeartbeat> heartbeat_;
     UpkeepSchedule schedule_;
     std::string head_problem_;

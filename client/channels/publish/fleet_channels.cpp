@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "channel/channel_name.hpp"
+#include "client/channels/follow/assigned_channels.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/channels/tracker_api/newest_root.hpp"
 #include "client/fleet/operator_files.hpp"
@@ -58,7 +59,6 @@ bool has_daemon_process() {
 
 /// Returns nothing if the tracker does not have the channel.
 std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker, const std::string& name,
-                                                   const std::vector<channel::PublicKey>& keys,
                                                    const FleetAccess& fleet) {
     const std::string newest = tracker.root(name);
     if (newest.empty()) return std::nullopt;
@@ -67,7 +67,7 @@ std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker
         const std::string bytes = first ? tracker.root(name, 1) : newest;
         if (bytes.empty()) break;
         channel::SignedRoot root = channel::read_signed_root(bytes, tracker.url());
-        if (root.root.name != name || channel::signers_of(root, keys).empty()) continue;
+        if (root.root.name != name || !daemon::is_signed_by_fleet(root, fleet)) continue;
         if (!first) return root;
         return newest_root(std::move(root), fleet,
                            [&name](const std::string& why) { throw Error(ExitCode::kRefused, name, why); });
@@ -80,15 +80,11 @@ std::optional<channel::SignedRoot> trusted_root_at(const ChannelTracker& tracker
 std::optional<channel::SignedRoot> root_from_fleet_trackers(const std::string& name,
                                                             const FleetAccess& fleet) {
     const auto current = fleet.current();
-    std::vector<channel::PublicKey> keys;
-    for (const std::string& key : current->file().root_keys)
-        keys.push_back(
-            channel::read_public_key("untrusted comment: root\n" + key + "\n", fleet.path().string()));
     const std::vector<std::string>& urls = current->file().trackers;
     std::size_t unreachable = 0;
     for (const std::string& url : urls) {
         try {
-            if (auto root = trusted_root_at(ChannelTracker(url, fleet), name, keys, fleet)) return root;
+            if (auto root = trusted_root_at(ChannelTracker(url, fleet), name, fleet)) return root;
         } catch (const Error& failure) {
             if (failure.code() != ExitCode::kNoPeer || ++unreachable == urls.size()) throw;
         }

@@ -36,6 +36,8 @@ std::string exceptions_of(const WaveProgress& progress) {
     std::string text = progress.failed.empty() ? "" : "failed: " + host_names(progress.failed, true);
     if (!progress.skipped.empty())
         text += (text.empty() ? "skipped: " : "; skipped: ") + host_names(progress.skipped, false);
+    if (!progress.pinned.empty())
+        text += (text.empty() ? "pinned: " : "; pinned: ") + host_names(progress.pinned, false);
     return text;
 }
 
@@ -138,6 +140,9 @@ void FleetWait::report(RolloutEvent event) const {
     if (!event.skipped.empty())
         event.text +=
             fmt::format("; {} skipped: {}", event.skipped.size(), host_names(result_.skipped, false));
+    for (const HostStatus& host : result_.pinned) event.pinned.push_back(printable(host.name));
+    if (!event.pinned.empty())
+        event.text += fmt::format("; {} pinned: {}", event.pinned.size(), host_names(result_.pinned, false));
     calls_.on_event(event);
 }
 
@@ -212,7 +217,8 @@ std::optional<WaveProgress> FleetWait::poll() {
                               host_names(progress.skipped, false)));
     std::vector<HostStatus> diverged;
     std::ranges::copy_if(hosts, std::back_inserter(diverged), [&](const HostStatus& host) {
-        return !host.is_silent() && host.sequence == change_.sequence && !host.reports_on(change_.assigned());
+        return !host.is_silent() && !host.pinned && host.sequence == change_.sequence &&
+               !host.reports_on(change_.assigned());
     });
     if (!diverged.empty())
         throw Error(ExitCode::kRefused, title_,

@@ -35,6 +35,7 @@ struct RolloutEvent {
     std::string text;  ///< the same for people
     std::vector<std::pair<std::string, std::size_t>> counts;
     std::vector<std::string> skipped{};  ///< the names of those hosts
+    std::vector<std::string> pinned{};   ///< the same
 };
 
 struct WaitCalls {

@@ -12,8 +12,10 @@
 #include "client/channels/follow/follow_store.hpp"
 #include "client/channels/publish/channel_file.hpp"
 #include "client/channels/publish/fleet_channels.hpp"
+#include "client/channels/publish/named_release.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/file_selection.hpp"
 #include "common/posix/file_descriptor.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/text/base64.hpp"
@@ -58,6 +60,26 @@ ChannelRequest follow_request(const FollowOptions& options) {
         request.arguments["labels"] =
             options.labels == std::vector<std::string>{""} ? json::array() : json(options.labels);
     return request;
+}
+
+/// Adds the pin and the part, and checks both against the release if a tracker has it. Otherwise the daemon
+/// does.
+void add_choices(const FollowOptions& options, const std::optional<ReleaseReference>& pin, json& arguments) {
+    std::vector<std::string> files = options.files;
+    if (files == std::vector<std::string>{""}) files.clear();
+    if (!options.files.empty()) arguments["files"] = files;
+    if (pin) arguments["pin"] = pin->number;
+    if (files.empty() && (!pin || pin->number == 0)) return;
+    std::optional<channel::Package> package;
+    try {
+        package = fetch_release(pin.value_or(ReleaseReference{options.channel}), options.fleet,
+                                [](const std::string&) {})
+                      .package;
+    } catch (const Error&) {
+        return;
+    }
+    select_files(manifest::parse_manifest(package->manifest, options.channel), files);
+    if (pin) arguments["pin-digest"] = hex(channel::view(package->release.name().digest));
 }
 
 /// Returns the daemon's view of the channel, or null if it does not follow it.
@@ -127,8 +149,12 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
 
 }  // namespace
 
-remote::Replies<json> follow_channel(const FollowOptions& options) {
-    const ChannelRequest request = follow_request(options);
+remote::Replies<json> follow_channel(const FollowOptions& given) {
+    const auto pin = ReleaseReference::parse(given.channel);
+    FollowOptions options = given;
+    if (pin) options.channel = pin->channel;
+    ChannelRequest request = follow_request(options);
+    add_choices(options, pin, request.arguments);
     const bool sets_hooks = options.check || options.on_switch || options.health || options.health_interval ||
                             options.hook_timeout;
     if (sets_hooks && daemons_of(options.rpc).size() > 1)

@@ -16,7 +16,7 @@ namespace shoal::client {
 struct FollowOptions {
     remote::RpcTargets rpc;
     FleetAccess fleet;
-    std::string channel;
+    std::string channel;  ///< may end with @NUMBER or @latest
     std::filesystem::path to;
     std::string place;
     std::vector<std::string> labels;       ///< replace all others; an empty string alone clears them
@@ -25,6 +25,7 @@ struct FollowOptions {
     std::optional<std::string> health;     ///< the same
     std::optional<std::chrono::milliseconds> health_interval;
     std::optional<std::chrono::milliseconds> hook_timeout;
+    std::vector<std::string> files{};  ///< globs, like `labels`
 };
 
 /// A request to daemons about one channel.
@@ -35,7 +36,7 @@ struct ChannelRequest {
 
 /// Calls channel-follow, and returns each daemon's view of the channel. Hooks are written into the daemon's
 /// state directory first, and taken back if the call fails. Throws Error.
-remote::Replies<nlohmann::json> follow_channel(const FollowOptions& options);
+remote::Replies<nlohmann::json> follow_channel(const FollowOptions& given);
 
 /// Deletes the releases that an unfollowed channel has left, and returns their list. Throws Error if one is
 /// in use.

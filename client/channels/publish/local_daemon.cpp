@@ -136,6 +136,14 @@ std::vector<LocalDaemon::Place> LocalDaemon::places() const {
     return places;
 }
 
+void LocalDaemon::add_label(const std::string& hash, const std::string& channel) {
+    for (Place& place : places()) {
+        if (!place.is_source || place.hash != hash || std::ranges::contains(place.labels, channel)) continue;
+        place.labels.push_back(channel);
+        client_->call("torrent-set", {{"ids", {place.torrent}}, {"labels", place.labels}});
+    }
+}
+
 void LocalDaemon::keep_only(const std::string& channel, const std::set<std::string>& kept,
                             const std::string& previous) {
     std::vector<Place> served = places();

@@ -70,6 +70,8 @@ class LocalDaemon {
     /// kept
     void keep_only(const std::string& channel, const std::set<std::string>& kept,
                    const std::string& previous = {});
+    /// If it serves this torrent as a published source, it goes on with that for this channel too.
+    void add_label(const std::string& hash, const std::string& channel);
     /// Their content stays.
     void remove(const std::vector<std::int64_t>& torrents);
     /// Does it serve the content by now? Throws Error where it cannot: say it may not read it.

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "channel/release_manifest.hpp"
+#include "client/channels/publish/assign.hpp"
 #include "client/channels/publish/channel_state.hpp"
 #include "client/channels/publish/release_layout.hpp"
 #include "client/channels/publish/release_sample.hpp"
@@ -125,10 +126,16 @@ bool waits_for_hosts(const PublishOptions& options) {
     return !options.no_wait && !options.watch && (options.wait || !options.seeding.seed_for);
 }
 
+/// What a job is about to sign.
+struct Candidate {
+    const std::string& manifest;
+    std::function<void()> require_unchanged;  ///< is called just before it is sent
+};
+
 /// @param announced  gets the head that is current afterwards, and its step
 Published make_current(const PublishOptions& options, const Publisher& publisher, ChannelState state,
-                       const std::string& last_manifest, ReleaseContent& content, Announced& announced) {
-    const std::string& manifest = content.seed().manifest;
+                       const std::string& last_manifest, const Candidate& content, Announced& announced) {
+    const std::string& manifest = content.manifest;
     auto& current = state.current;
     const bool repeats = is_current(current, manifest) && !state.is_superseded();
     const bool waits =
@@ -163,8 +170,8 @@ Published make_current(const PublishOptions& options, const Publisher& publisher
 
 /// The same without a head, which others sign: the trackers keep the release until then.
 Published offer(const PublishOptions& options, const Publisher& publisher, const ChannelState& state,
-                ReleaseContent& content) {
-    const std::string& manifest = content.seed().manifest;
+                const Candidate& content) {
+    const std::string& manifest = content.manifest;
     const auto& current = state.current;
     if (is_current(current, manifest))
         return result_of(Outcome::kThere, current->said.release->release, current->said.head.head.sequence);
@@ -189,7 +196,8 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
     const auto on_event = [&job, head](const RolloutEvent& event) {
         // In a job's report, "stopped" is the end of seeding.
         job.report.hosts_reported(job.facts, event.name == "stopped" ? "rolled_back" : event.name,
-                                  head.channel, head.release, event.text, event.counts, event.skipped);
+                                  head.channel, head.release, event.text, event.counts, event.skipped,
+                                  event.pinned);
     };
     const auto progress = [&job](const std::string& text) { job.report.tell(text); };
     FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
@@ -201,6 +209,54 @@ FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& optio
 void wait_and_finish(FleetWait& wait, const PublishOptions& options) {
     wait.until_ready();
     if (!options.staged) wait.finish();  // otherwise the rollout does
+}
+
+/// Signs and sends a release, and reports it.
+void announce(const Publisher& publisher, const PublishOptions& options, const Candidate& content,
+              bool is_snapshot, Job& job, const std::string& last_manifest, Announced& announced) {
+    require_matching_files(options.hosts.value_or(publisher.root().hosts), content.manifest);
+    if (options.assign) options.assign();
+    ChannelState state = read_state(publisher, job.stop, job.warn());
+    announced.has_hosts = !state.hosts.empty();
+    announced.pinned = state.pinned;
+    Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
+                                                              last_manifest, content, announced)
+                                               : offer(options, publisher, state, content);
+    result.snapshot = is_snapshot;
+    result.waits = announced.said && waits_for_hosts(options) && (options.wait || announced.has_hosts);
+    job.report.published(job.facts, result);
+}
+
+/// For a release that others serve.
+void await_hosts(const Publisher& publisher, const PublishOptions& options, const Announced& announced,
+                 Job& job) {
+    if (!announced.said || !waits_for_hosts(options)) return;
+    const std::string& name = publisher.root().name;
+    if (!announced.has_hosts && !options.wait)
+        return job.report.tell(
+            announced.pinned > 0
+                ? fmt::format("every host that follows {} is pinned, so none switches", name)
+                : fmt::format("no host follows {} yet: hosts get the release after 'shoal follow'", name));
+    FleetWait wait = wait_for_hosts(publisher, options, announced, job,
+                                    [&](auto time) { return job.stop.wait_for(time); });
+    wait_and_finish(wait, options);
+}
+
+void require_usable(const Publisher& publisher, const PublishOptions& options) {
+    if (options.wait && !options.no_wait && !publisher.signs_heads())
+        throw Error(ExitCode::kUsage, "--wait", "this key may only sign releases, so no host will switch",
+                    "add --key with a head key, or run 'shoal rollout' afterwards");
+    options.limits.validate();
+}
+
+void show_dry_run(const Publisher& publisher, const PublishOptions& options, const std::string& manifest) {
+    const auto current = publisher.current();
+    if (current && current->manifest.empty())
+        throw Error(ExitCode::kNoPeer, "--dry-run",
+                    "no tracker supplies the current release to compare with");
+    options.dry_run(compare_releases(current ? current->manifest : "", manifest));
+    require_matching_files(options.hosts.value_or(publisher.root().hosts), manifest);
+    check_removals(options, current, manifest, {});
 }
 
 /// @param before  the head that was current when the job began
@@ -238,14 +294,8 @@ Announced announce_release(const Publisher& publisher, const PublishOptions& opt
         throw Error(ExitCode::kUsage, "--no-wait",
                     "no local daemon would serve the release, so nothing was published",
                     "start 'shoal daemon' on this host, or leave the option out");
-    ChannelState state = read_state(publisher, job.stop, job.warn());
-    announced.has_hosts = !state.hosts.empty();
-    Published result = publisher.signs_heads() ? make_current(options, publisher, std::move(state),
-                                                              last_manifest, content, announced)
-                                               : offer(options, publisher, state, content);
-    result.snapshot = content.source_is_free();
-    result.waits = announced.said && waits_for_hosts(options) && (options.wait || announced.has_hosts);
-    job.report.published(job.facts, result);
+    announce(publisher, options, {content.seed().manifest, [&content] { content.require_unchanged(); }},
+             content.source_is_free(), job, last_manifest, announced);
     return announced;
 }
 
@@ -256,12 +306,31 @@ std::optional<CurrentHead> renew_head(const Publisher& publisher, const std::str
     return current;
 }
 
+void promote(const Publisher& publisher, PublishOptions options, const NamedRelease& release, Job& job) {
+    require_usable(publisher, options);
+    const std::string manifest =
+        with_trackers(release.package.manifest, publisher.trackers().announce_urls());
+    job.facts = facts_of(manifest::parse_manifest(manifest, release.label));
+    if (options.dry_run) return show_dry_run(publisher, options, manifest);
+    const std::string& note = options.note.empty() ? release.package.release.release.note : options.note;
+    const std::string origin = "promoted from " + release.label;
+    const bool fits = origin.size() + note.size() + 2 <= channel::kMaxNoteBytes;
+    options.note = note.empty() || (!fits && options.note.empty()) ? origin : origin + ": " + note;
+    if (release.has_no_seed) job.warn()("the trackers know no host that has all of " + release.label);
+
+    const auto before = publisher.current_without_warnings();
+    auto daemon = publisher.local_daemon();
+    if (daemon) daemon->add_label(job.facts.info_hash, publisher.root().name);
+    Announced announced;
+    announced.by_daemon = true;
+    announce(publisher, options, {manifest, [] {}}, false, job, {}, announced);
+    if (daemon) drop_old_releases(publisher, before, *daemon, job);
+    await_hosts(publisher, options, announced, job);
+}
+
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy) {
-    if (options.wait && !options.no_wait && !publisher.signs_heads())
-        throw Error(ExitCode::kUsage, "--wait", "this key may only sign releases, so no host will switch",
-                    "add --key with a head key, or run 'shoal rollout' afterwards");
-    options.limits.validate();  // fails before anything is published
+    require_usable(publisher, options);
     if (copy) RangeFetcher(copy, SourceCheck(options.secrets)).finish(job.on_hashed(), job.warn());
     const manifest::CreateOptions create = release_options(publisher, options);
     job.facts.name = sources::LocalSource(create.content).name();
@@ -299,14 +368,16 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     Prepared prepared = prepare_release(std::move(listed), prepare, record, take_snapshot);
     try {
         record.save(options.create.content);
-        save_release_sample(publisher.files().sample(), prepared.manifest, prepared.seed.content);
+        if (!options.dry_run)
+            save_release_sample(publisher.files().sample(), prepared.manifest, prepared.seed.content);
     } catch (const Error& failure) {
         job.report.warning(job.facts,
                            fmt::format("{}: the next release will hash all files again", failure.what()));
     }
-    ReleaseContent content(create.content,
-                           seed_to_publish(publisher, current, prepare, std::move(prepared), true),
-                           job.warn(), [&] { return publisher.local_daemon(); });
+    Seed seed = seed_to_publish(publisher, current, prepare, std::move(prepared), true);
+    if (options.dry_run) return show_dry_run(publisher, options, seed.manifest);
+    ReleaseContent content(create.content, std::move(seed), job.warn(),
+                           [&] { return publisher.local_daemon(); });
     const Announced announced = announce_release(publisher, options, content, job);
     mounts.save();
     if (announced.by_daemon) {
@@ -316,13 +387,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                             printable(create.content.string())));
         LocalDaemon daemon = content.leave_with_daemon();
         drop_old_releases(publisher, current, daemon, job);
-        if (!announced.said || !waits_for_hosts(options)) return;
-        if (!announced.has_hosts && !options.wait)
-            return job.report.tell(fmt::format(
-                "no host follows {} yet: hosts get the release after 'shoal follow'", publisher.root().name));
-        FleetWait wait = wait_for_hosts(publisher, options, announced, job,
-                                        [&](auto time) { return job.stop.wait_for(time); });
-        return wait_and_finish(wait, options);
+        return await_hosts(publisher, options, announced, job);
     }
     const std::optional<SaidHead>& said = announced.said;
     copy.reset();  // the next command need not wait until the snapshot has been served

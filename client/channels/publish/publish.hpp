@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "client/channels/publish/fleet_wait.hpp"
+#include "client/channels/publish/named_release.hpp"
 #include "client/channels/publish/publisher.hpp"
 #include "client/channels/publish/release_content.hpp"
+#include "client/channels/publish/release_diff.hpp"
 #include "client/output/seeding_report.hpp"
 #include "client/send/prepare.hpp"
 
@@ -26,6 +28,10 @@ struct PublishOptions {
     bool no_wait = false;    ///< overrides `wait`
     bool watch = false;      ///< see watch_directory(), which never waits
     WaitLimits limits;
+    /// If it is set, it gets the changes to the current release, and nothing is published.
+    std::function<void(const std::vector<FileChange>&)> dry_run;
+    std::optional<std::vector<channel::HostRule>> hosts;  ///< the new assignment; none: it stays
+    std::function<void()> assign;  ///< carries that out, once the release is known to have its files
 };
 
 /// Makes content the channel's next release, unless it is the current one already, and has it served. Sets
@@ -33,6 +39,9 @@ struct PublishOptions {
 /// @param copy  holds the content, which is downloaded first; null for a local source
 void publish(const Publisher& publisher, const PublishOptions& options, Job& job,
              std::shared_ptr<LocalCopy> copy = nullptr);
+
+/// The same for a release that hosts already have, as that of another channel. It needs no content.
+void promote(const Publisher& publisher, PublishOptions options, const NamedRelease& release, Job& job);
 
 // The steps of publish(), which watch_directory() repeats. Each throws Error.
 
@@ -43,6 +52,7 @@ struct Announced {
     std::optional<SaidHead> said;  ///< none: the key signs no heads
     bool by_daemon = false;        ///< the local daemon serves it
     bool has_hosts = false;        ///< the trackers list a host that follows the channel
+    std::size_t pinned = 0;        ///< further hosts
     ChangeStep step{};
 };
 

@@ -19,6 +19,7 @@ std::string except_on(const WaveProgress& result) {
     };
     add(result.failed.size(), "failed host");
     add(result.skipped.size(), "silent host");
+    add(result.pinned.size(), "pinned host");
     return text;
 }
 

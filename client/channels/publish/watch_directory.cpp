@@ -34,7 +34,8 @@ class DirectoryWatcher {
           rule_(settle.time, WatchClock::now()) {}
 
     void run() {
-        upkeep_.start_heartbeat();
+        upkeep_.start_heartbeat(scanner_.create_options().content);
+        upkeep_.heartbeat().require_sole(true);
         job_.facts.name = manifest::choose_name(scanner_.create_options());
         scanner_.report_directory();
         while (!job_.stop.requested()) {
@@ -42,6 +43,7 @@ class DirectoryWatcher {
             source_problem_ = warnings_.attempt([&] { scan(now); });
             publisher_.maintain(!problem().empty());
             upkeep_.maintain(rule_, publisher_.seeder(), !problem().empty());
+            upkeep_.heartbeat().require_sole(false);
             upkeep_.heartbeat().set_problem(problem());
             const auto next = pace_.next(now, !source_problem_.empty(), scanner_.files().next_due(now));
             const auto pause = std::chrono::ceil<std::chrono::milliseconds>(next - WatchClock::now());
@@ -85,8 +87,10 @@ class DirectoryWatcher {
 
     void release(const SettledSelection& selection, const ReleaseRule::Candidate& candidate) {
         bool published = false;
-        release_problem_ =
-            warnings_.attempt([&] { published = publisher_.try_to_publish(selection, rule_.is_retry()); });
+        release_problem_ = warnings_.attempt([&] {
+            upkeep_.heartbeat().require_sole(true);
+            published = publisher_.try_to_publish(selection, rule_.is_retry());
+        });
         if (published) return rule_.succeeded(candidate);
         rule_.failed(WatchClock::now());
     }

@@ -162,6 +162,10 @@ std::optional<std::string> ChannelTracker::forget(const std::string& name, const
     return std::move(answer.body);
 }
 
+std::string ChannelTracker::fleet_hosts() const {
+    return fetch::get_text(api_.request("GET", "hosts"), kMostBytes);
+}
+
 std::string ChannelTracker::list() const {
     Answer answer = call("GET", "", {});
     if (answer.head.status != 200) refuse(answer);
@@ -176,6 +180,10 @@ bool ChannelTracker::remove(const std::string& name) const {
 
 void ChannelTracker::send_heartbeat(const std::string& name, std::string_view json) const {
     const Answer answer = call("POST", "/" + name + "?watcher", json, std::chrono::seconds(2));
+    if (answer.head.status == 409)
+        throw OtherWatcher(
+            ExitCode::kRefused, name, words_of(answer.body).value_or("it has another watcher"),
+            "each release would remove the other's files, so use one channel for each directory");
     if (answer.head.status != 200) refuse(answer);
 }
 

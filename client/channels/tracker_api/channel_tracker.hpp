@@ -34,6 +34,11 @@ struct NotAtTracker : Error {
     using Error::Error;
 };
 
+/// Another watcher is running for the channel (kRefused).
+struct OtherWatcher : Error {
+    using Error::Error;
+};
+
 /// The channels' part of a tracker's API. What it answers is signed, and for the caller to verify.
 class ChannelTracker {
   public:
@@ -72,6 +77,8 @@ class ChannelTracker {
     /// Removes a host from the channel's list. Returns the host's JSON, or nothing if it is not listed.
     /// @param host  its name or id
     [[nodiscard]] std::optional<std::string> forget(const std::string& name, const std::string& host) const;
+    /// Returns the JSON of all hosts, whatever they follow.
+    [[nodiscard]] std::string fleet_hosts() const;
     /// Returns the JSON of all channels.
     [[nodiscard]] std::string list() const;
     /// Returns false if the tracker does not have the channel.

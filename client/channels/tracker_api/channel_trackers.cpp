@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/channels/tracker_api/tracker_json.hpp"
+#include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/machine_name.hpp"
 #include "common/text/base64.hpp"
@@ -218,20 +219,27 @@ std::size_t ChannelTrackers::remove() const {
     return removed;
 }
 
-void ChannelTrackers::report_watcher(std::string_view problem, bool stopped) const {
+bool ChannelTrackers::report_watcher(const std::string& directory, std::string_view problem,
+                                     bool stopped) const {
     constexpr std::size_t kProblemBytes = 490;  // Trackers take 500, and a character that is cut is replaced.
     const nlohmann::json report{{"name", printable(machine_name())},
                                 {"problem", printable(problem).substr(0, kProblemBytes)},
+                                {"source", sha256_hex(machine_name() + ":" + directory)},
                                 {"stopped", stopped},
                                 {"interval", kWatcherInterval.count()}};
     const std::string body = dump_json(report);
+    bool accepted = false;
     for (const ChannelTracker& tracker : trackers_) {
         try {
             tracker.send_heartbeat(root_.name, body);
+            accepted = true;
+        } catch (const OtherWatcher&) {
+            throw;
         } catch (const std::exception& failure) {
             warn_(failure.what());
         }
     }
+    return accepted;
 }
 
 void ChannelTrackers::publish(const channel::Publication& publication, std::string_view change) const {

@@ -88,7 +88,8 @@ class ChannelTrackers {
     /// Sends a heartbeat of `publish --watch`. It waits two seconds at most for each tracker, and a failure
     /// is only a warning.
     /// @param problem  empty: none
-    void report_watcher(std::string_view problem, bool stopped) const;
+    /// @return whether a tracker has accepted it. Throws OtherWatcher.
+    bool report_watcher(const std::string& directory, std::string_view problem, bool stopped) const;
 
     /// @param change  see ChannelTracker
     void publish(const channel::Publication& publication, std::string_view change) const;

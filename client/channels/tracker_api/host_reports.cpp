@@ -46,6 +46,7 @@ nlohmann::json without_download(const HostReport& report) {
                         {"newest", report.newest},
                         {"sequence", report.sequence},
                         {"interval", kReportInterval.count()}};
+    if (report.pinned) body["pinned"] = true;
     if (!report.digest.empty()) body["digest"] = report.digest;
     return body;
 }

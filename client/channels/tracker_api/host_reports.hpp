@@ -39,6 +39,7 @@ struct HostReport {
         checked_ago{};       ///< seconds since the start of the last health check that passed
     std::string head{};      ///< the signed head, for a tracker that has lost it; may be empty
     std::string instance{};  ///< differs for each run of a daemon
+    bool pinned = false;
 };
 
 /// The maximum time between two reports. A tracker calls a host silent after three of them; 1,000 hosts send

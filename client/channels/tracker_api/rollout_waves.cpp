@@ -86,6 +86,7 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) 
             host.current = one.value("current", std::int64_t{0});
             host.digest = from_hex<std::tuple_size_v<channel::Sha256>>(one.value("digest", ""));
             if (one.contains("checked_at")) host.checked_at = seconds_of(one, "checked_at", 0) + behind;
+            host.pinned = one.value("pinned", false);
             hosts.push_back(std::move(host));
         }
         return hosts;
@@ -154,6 +155,10 @@ WaveProgress progress_of(const std::vector<HostStatus>& hosts, const channel::Wa
     std::set<std::string> unused(wave.labels.begin(), wave.labels.end());
     for (const HostStatus& host : hosts) {
         if (!staged && !channel::is_in(wave, channel, host.id, host.labels)) continue;
+        if (host.pinned) {
+            progress.pinned.push_back(host);
+            continue;
+        }
         bool labelled = false;
         for (const std::string& label : host.labels) {
             labelled |= std::binary_search(wave.labels.begin(), wave.labels.end(), label);

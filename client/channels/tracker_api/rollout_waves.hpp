@@ -22,6 +22,7 @@ struct HostStatus {
     std::int64_t current = 0;                 ///< the release that it uses
     std::optional<channel::Sha256> digest{};  ///< of `newest`; none: not reported
     std::int64_t checked_at = 0;  ///< when its health program last passed, as `seen_at`; 0: it has none
+    bool pinned = false;          ///< it stays with a release of its own choice
 
     [[nodiscard]] bool is_silent() const { return state == "silent"; }
     /// Whether its state is about this release. Without a digest, the number has to suffice.
@@ -55,8 +56,9 @@ struct WaveProgress {
     std::size_t hosts = 0;
     std::vector<HostStatus> healthy;
     std::vector<HostStatus> failed;
-    std::vector<HostStatus> missing;  ///< not finished or silent; also a label that no host has
-    std::vector<HostStatus> skipped;  ///< silent, and not counted in `hosts`
+    std::vector<HostStatus> missing;   ///< not finished or silent; also a label that no host has
+    std::vector<HostStatus> skipped;   ///< silent, and not counted in `hosts`
+    std::vector<HostStatus> pinned{};  ///< not counted either
 };
 
 /// @param share     everybody where the head has no wave

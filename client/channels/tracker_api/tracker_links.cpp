@@ -1,11 +1,13 @@
 #include "client/channels/tracker_api/tracker_links.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "channel/channel_name.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
@@ -107,7 +109,10 @@ void TrackerLinks::forget_answers() {
 
 void TrackerLinks::flush() {
     for (auto& [server, link] : links_) {
-        if (std::exchange(link.has_new_listener, false) || link.listeners.empty()) open_stream(server, link);
+        const bool needs_stream = !link.listeners.empty() || !labels_.empty();
+        if (std::exchange(link.has_new_listener, false) || !needs_stream ||
+            (link.stream == 0 && link.report_is_due))
+            open_stream(server, link);
         if (link.request == 0 && (link.report_is_due || !link.reports.empty())) send_reports(server, link);
     }
 }
@@ -121,7 +126,8 @@ void TrackerLinks::open_stream(const std::string& server, Link& link) {
         names.push_back(one.channel);
         keys.insert(access_key(one.channel));
     }
-    if (!names.empty()) link.stream = direct_.http.listen(hosts_request(server, "?events", names, keys));
+    if (!names.empty() || !labels_.empty())
+        link.stream = direct_.http.listen(hosts_request(server, "?events", names, keys));
 }
 
 void TrackerLinks::send_reports(const std::string& server, Link& link) {
@@ -152,7 +158,7 @@ std::vector<TrackerLinks::News> TrackerLinks::take() {
             }
             for (auto& [server, link] : links_) {
                 if (loop == &direct_ && news.id == link.stream) take_events(link, news, all);
-                if (loop == &direct_ && news.id == link.request) take_answers(link, news, all);
+                if (loop == &direct_ && news.id == link.request) take_answers(server, link, news, all);
             }
         }
     }
@@ -164,6 +170,11 @@ void TrackerLinks::take_events(Link& link, const News& news, std::vector<News>& 
     link.events += news.body;
     for (std::size_t end = 0; (end = link.events.find("\n\n")) != std::string::npos;
          link.events.erase(0, end + 2)) {
+        if (constexpr std::string_view kLabels = "event: labels\ndata: "; link.events.starts_with(kLabels))
+            for (const nlohmann::json& label :
+                 try_parse_json(link.events.substr(kLabels.size(), end - kLabels.size())))
+                link.report_is_due |=
+                    label.is_string() && std::ranges::contains(labels_, label.get<std::string>());
         if (!link.events.starts_with(kBegin)) continue;
         const nlohmann::json heads =
             try_parse_json(std::string_view(link.events).substr(kBegin.size(), end - kBegin.size()));
@@ -184,7 +195,8 @@ void TrackerLinks::take_events(Link& link, const News& news, std::vector<News>& 
     for (const auto& [id, one] : std::exchange(link.listeners, {})) all.push_back(news_for(id, news, {}));
 }
 
-void TrackerLinks::take_answers(Link& link, const News& news, std::vector<News>& all) {
+void TrackerLinks::take_answers(const std::string& server, Link& link, const News& news,
+                                std::vector<News>& all) {
     link.request = 0;
     const bool is_accepted = !news.error && news.head.status == 200;
     // A report that is due may have been asked for after this one was sent.
@@ -194,6 +206,12 @@ void TrackerLinks::take_answers(Link& link, const News& news, std::vector<News>&
                                     : "the tracker answers " + news.head.reason;
     const std::vector<Id> batch = std::exchange(link.batch, {});
     const nlohmann::json body = try_parse_json(news.body);
+    if (is_accepted && body.contains("assigned")) {
+        std::vector<std::string>& names = assigned_[server] = {};
+        for (const nlohmann::json& name : body["assigned"])
+            if (name.is_string() && channel::name_problem(name.get<std::string>()).empty())
+                names.push_back(name);
+    }
     for (std::size_t at = 0; at < batch.size(); ++at) {
         if (link.reports.erase(batch[at]) == 0) continue;
         News& own = all.emplace_back(news_for(batch[at], news, {}));

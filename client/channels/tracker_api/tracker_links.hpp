@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
@@ -30,6 +31,10 @@ class TrackerLinks final : public fetch::HttpRequests {
     void set_access_key(const std::string& channel, const std::string& key) { access_keys_[channel] = key; }
     /// Makes flush() send the host's own report to this tracker, even if no channel has one.
     void report_host(const std::string& announce_url);
+    /// With labels, it keeps a stream to each tracker that gets reports, and reports when that names one.
+    void set_labels(std::vector<std::string> labels) { labels_ = std::move(labels); }
+    /// Returns the channels that trackers have listed for those labels since the last call, by server.
+    std::map<std::string, std::vector<std::string>> take_assigned() { return std::exchange(assigned_, {}); }
     /// Sends what has been asked for since the last call.
     void flush();
     std::vector<News> take();
@@ -68,14 +73,16 @@ class TrackerLinks final : public fetch::HttpRequests {
     bool merge(fetch::HttpRequest& request, std::string_view query, std::map<Id, Merged> Link::*into);
     void open_stream(const std::string& server, Link& link);
     void send_reports(const std::string& server, Link& link);
-    static void take_events(Link& link, const News& news, std::vector<News>& all);
-    static void take_answers(Link& link, const News& news, std::vector<News>& all);
+    void take_events(Link& link, const News& news, std::vector<News>& all);
+    void take_answers(const std::string& server, Link& link, const News& news, std::vector<News>& all);
 
     std::function<nlohmann::json()> describe_host_;
     Loop direct_;                                     ///< for streams and reports, which must not wait
     Loop limited_;                                    ///< for roots and manifests
     std::map<std::string, Link> links_;               ///< by SCHEME://AUTHORITY
     std::map<std::string, std::string> access_keys_;  ///< by channel
+    std::vector<std::string> labels_;
+    std::map<std::string, std::vector<std::string>> assigned_;
     Id last_ = 0;
 };
 

@@ -5,9 +5,11 @@
 namespace shoal::client {
 
 // The watcher's own requests already warn about a tracker that is unreachable or refuses the token.
-WatcherHeartbeat::WatcherHeartbeat(channel::Root root, const FleetAccess& fleet, const std::string& token)
+WatcherHeartbeat::WatcherHeartbeat(channel::Root root, const FleetAccess& fleet, const std::string& token,
+                                   std::string directory)
     : root_(std::move(root)),
       trackers_(root_, fleet, token, [](const std::string&) {}),
+      directory_(std::move(directory)),
       thread_([this] { run(); }) {}
 
 void WatcherHeartbeat::set_problem(const std::string& problem) {
@@ -17,9 +19,24 @@ void WatcherHeartbeat::set_problem(const std::string& problem) {
     changed_.notify_one();
 }
 
-void WatcherHeartbeat::report_stop() {
-    join();
-    trackers_.report_watcher({}, true);
+void WatcherHeartbeat::send(const std::string& problem, bool stopped) try {
+    const bool accepted = trackers_.report_watcher(directory_, problem, stopped);
+    const Lock lock(mutex_);
+    accepted_ = accepted;
+} catch (const OtherWatcher& refusal) {
+    const Lock lock(mutex_);
+    refusal_ = refusal;
+}
+
+void WatcherHeartbeat::require_sole(bool asks) {
+    Lock lock(mutex_);
+    if (asks && !accepted_) {
+        const std::string problem = problem_;
+        lock.unlock();
+        send(problem, false);
+        lock.lock();
+    }
+    if (refusal_) throw OtherWatcher(*refusal_);
 }
 
 void WatcherHeartbeat::run() {
@@ -28,7 +45,7 @@ void WatcherHeartbeat::run() {
         const std::string sent = problem_;
         const auto next = std::chrono::steady_clock::now() + kWatcherInterval;
         lock.unlock();
-        trackers_.report_watcher(sent, false);
+        send(sent, false);
         lock.lock();
         while (!ending_ && problem_ == sent)
             if (!changed_.wait_until(lock, next)) break;

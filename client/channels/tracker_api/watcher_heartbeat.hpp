@@ -12,7 +12,8 @@ namespace shoal::client {
 /// minutes does not seem dead, and an unreachable tracker does not delay a release.
 class WatcherHeartbeat {
   public:
-    WatcherHeartbeat(channel::Root root, const FleetAccess& fleet, const std::string& token);
+    WatcherHeartbeat(channel::Root root, const FleetAccess& fleet, const std::string& token,
+                     std::string directory);
     WatcherHeartbeat(const WatcherHeartbeat&) = delete;
     WatcherHeartbeat& operator=(const WatcherHeartbeat&) = delete;
     /// Without report_stop(), the trackers will show the watcher as silent.
@@ -20,15 +21,25 @@ class WatcherHeartbeat {
 
     /// A change is sent at once. @param problem  empty: none
     void set_problem(const std::string& problem);
-    void report_stop();
+    void report_stop() {
+        join();
+        send({}, true);
+    }
+    /// Throws OtherWatcher if a tracker has refused a heartbeat.
+    /// @param asks  first sends one, unless a tracker has accepted the last
+    void require_sole(bool asks);
 
   private:
+    void send(const std::string& problem, bool stopped);
     void run();
     void join();
 
     channel::Root root_;
     ChannelTrackers trackers_;
+    const std::string directory_;
     Mutex mutex_;
+    bool accepted_ SHOAL_GUARDED_BY(mutex_) = false;
+    std::optional<OtherWatcher> refusal_ SHOAL_GUARDED_BY(mutex_);
     Condition changed_;
     std::string problem_ SHOAL_GUARDED_BY(mutex_);
     bool ending_ SHOAL_GUARDED_BY(mutex_) = false;

@@ -27,6 +27,9 @@ struct FollowRequest {
     /// could write there shows that it may have the daemon run something.
     std::string hooks_mark;
     std::optional<Placement> placement;
+    std::optional<std::vector<std::string>> files{};  ///< globs; empty: as the assignment says, or else all
+    std::optional<std::int64_t> pin{};                ///< the number of the release to stay with; 0: none
+    std::string pin_digest{};  ///< of that release, in hex; empty: it must be on this host
 };
 
 /// What a host says of a channel that it follows.
@@ -67,14 +70,17 @@ struct FollowView {
     std::string health{};              ///< the command; empty: none
     std::int64_t health_interval = 0;  ///< seconds
     std::optional<std::int64_t> checked_ago{};  ///< seconds since the start of the last run that passed
-    bool unhealthy = false;          ///< kFailed only because that command fails: the release is in place
-    bool rejected = false;           ///< a hook has rejected the release `due`, for the reason `why`
-    std::string digest{};            ///< of `newest`, in hex
-    std::string head_refusal{};      ///< why a later head is not accepted; empty: there is none
-    std::int64_t head_expires = 0;   ///< Unix seconds; 0: there is no head
-    std::int64_t head_lifetime = 0;  ///< seconds
-    std::int64_t root_expires = 0;   ///< Unix seconds
-    std::string root_digest{};       ///< in hex, without the signatures
+    bool unhealthy = false;            ///< kFailed only because that command fails: the release is in place
+    bool rejected = false;             ///< a hook has rejected the release `due`, for the reason `why`
+    std::string digest{};              ///< of `newest`, in hex
+    std::string head_refusal{};        ///< why a later head is not accepted; empty: there is none
+    std::int64_t head_expires = 0;     ///< Unix seconds; 0: there is no head
+    std::int64_t head_lifetime = 0;    ///< seconds
+    std::int64_t root_expires = 0;     ///< Unix seconds
+    std::string root_digest{};         ///< in hex, without the signatures
+    std::vector<std::string> files{};  ///< globs for the part that it takes; empty: all
+    bool pinned = false;               ///< to the release `newest`, whatever the head names
+    bool assigned = false;             ///< it follows because of the host's labels
 };
 
 enum class ReleaseDeletion { kNone, kOld, kAll };
@@ -89,6 +95,7 @@ struct UnfollowedRelease {
 struct HostView {
     std::string id;
     std::string report_failure;  ///< empty: a tracker has accepted its last report
+    std::vector<std::string> labels{};
 };
 
 /// The channels that this machine follows, as the control protocol sees them. Called from one thread. What
@@ -103,6 +110,8 @@ class Channels {
     virtual void unfollow(std::string_view channel) = 0;
     [[nodiscard]] virtual std::vector<FollowView> followed() const = 0;  ///< by name
     [[nodiscard]] virtual HostView host() const = 0;
+    /// Replaces the labels by which channels are assigned to this host.
+    virtual void set_labels(std::vector<std::string> labels) = 0;
     /// Reads the fleet file again, and sends a report on which the next result of host() depends.
     virtual void report_now() = 0;
     /// Returns the releases that unfollowed channels have left, including those that it deletes.

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <nlohmann/json.hpp>
 #include <unordered_map>
 
@@ -27,6 +28,9 @@ json followed_json(const FollowView& view) {
             {"folder", view.folder},
             {"place", kPlacements.at(static_cast<std::size_t>(view.placement))},
             {"labels", view.labels},
+            {"files", view.files},
+            {"pinned", view.pinned},
+            {"assigned", view.assigned},
             {"check", view.check},
             {"onSwitch", view.on_switch},
             {"health", view.health},
@@ -61,6 +65,9 @@ json channel_follow(Channels& channels, const json& arguments) {
     }
     request.folder = text_argument(arguments, "folder").value_or("");
     request.labels = texts_argument(arguments, "labels");
+    request.files = texts_argument(arguments, "files");
+    request.pin = number_argument(arguments, "pin", 0, INT_MAX);
+    request.pin_digest = text_argument(arguments, "pin-digest").value_or("");
     request.hooks_mark = text_argument(arguments, "hooks-mark").value_or("");
     if (const auto place = text_argument(arguments, "place")) {
         const auto* const found = std::ranges::find(kPlacements, *place);
@@ -94,7 +101,12 @@ json channel_clean(Channels& channels, const json& arguments) {
 json host_get(Channels& channels, const json& arguments) {
     if (flag_argument(arguments, "report").value_or(false)) channels.report_now();
     const HostView host = channels.host();
-    return {{"id", host.id}, {"reportFailure", host.report_failure}};
+    return {{"id", host.id}, {"reportFailure", host.report_failure}, {"labels", host.labels}};
+}
+
+json host_set(Channels& channels, const json& arguments) {
+    if (auto labels = texts_argument(arguments, "labels")) channels.set_labels(std::move(*labels));
+    return nullptr;
 }
 
 json channel_say(Channels& channels, const json& arguments) {
@@ -123,11 +135,14 @@ json channel_get(Channels& channels, const json&) {
 }  // namespace
 
 ChannelMethod find_channel_method(const std::string& name) {
-    static const std::unordered_map<std::string, ChannelMethod> table{
-        {"channel-follow", channel_follow}, {"channel-unfollow", channel_unfollow},
-        {"channel-clean", channel_clean},   {"host-get", host_get},
-        {"channel-say", channel_say},       {"channel-import", channel_import},
-        {"channel-get", channel_get}};
+    static const std::unordered_map<std::string, ChannelMethod> table{{"channel-follow", channel_follow},
+                                                                      {"channel-unfollow", channel_unfollow},
+                                                                      {"channel-clean", channel_clean},
+                                                                      {"host-get", host_get},
+                                                                      {"host-set", host_set},
+                                                                      {"channel-say", channel_say},
+                                                                      {"channel-import", channel_import},
+                                                                      {"channel-get", channel_get}};
     const auto found = table.find(name);
     return found == table.end() ? nullptr : found->second;
 }

@@ -123,8 +123,8 @@ bool ContentPlaces::has_all_wanted(const Torrent& torrent) const {
 
 bool ContentPlaces::only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts) const {
     const TorrentRecord& record = torrent.record;
-    if (record.done_at == 0 || record.file_choices.empty() || source_at(torrent) != nullptr ||
-        other_owner(torrent) != nullptr)
+    if (record.done_at == 0 || record.file_choices.empty() || record.role == TorrentRole::kRelease ||
+        source_at(torrent) != nullptr || other_owner(torrent) != nullptr)
         return false;
     const std::vector<bool> whole = client::whole_files(facts, record.have);
     bool only = true;

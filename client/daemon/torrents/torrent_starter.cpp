@@ -333,7 +333,7 @@ client::EarlierRelease TorrentStarter::earlier_release(const TorrentRecord& reco
     for (const auto& [number, other] : parts_.torrents) {
         const TorrentRecord& theirs = other->record;
         const bool usable = theirs.role == record.role && !theirs.is_staged() && other->has_metadata &&
-                            other->record.wants_all() && (theirs.done_at != 0 || other->watch);
+                            (theirs.done_at != 0 || other->watch);
         const std::vector<std::string>& labels = theirs.settings.labels;
         if (!usable || std::ranges::find_first_of(labels, record.settings.labels) == labels.end()) continue;
         best = other.get();
@@ -348,6 +348,8 @@ client::EarlierRelease TorrentStarter::as_earlier(const Torrent& torrent) const 
     const client::ContentWatch* watch =
         torrent.watch && torrent.owns_place() ? torrent.watch.get() : torrent.last_watch.get();
     if (watch != nullptr && !earlier.manifest.empty()) earlier.verified = *watch;
+    if (earlier.verified && !torrent.record.wants_all())
+        earlier.verified->widen_to(manifest::parse_manifest(earlier.manifest, torrent.record.name));
     return earlier;
 }
 

@@ -78,6 +78,8 @@ std::vector<Host> expand_hosts(const std::vector<std::string>& lists,
                 if (value.size() > kMaxZoneLength)
                     throw invalid_host(host, "the name of its zone is too long");
                 host.zone = value;
+            } else if (key == "labels") {
+                host.labels = value;
             } else if (key.starts_with("ansible_") && !key.ends_with("_interpreter")) {
                 ignored.insert(key);
             }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,8 +14,9 @@ struct Host {
     std::string user{};  ///< this and the next two may be empty
     std::string port{};
     std::string identity_file{};
-    std::string zone{};              ///< empty: the host finds its own
-    bool port_may_be_count = false;  ///< MPICH's "HOST:PROCESSES" looks like pssh's "HOST:PORT"
+    std::string zone{};                   ///< empty: the host finds its own
+    bool port_may_be_count = false;       ///< MPICH's "HOST:PROCESSES" looks like pssh's "HOST:PORT"
+    std::optional<std::string> labels{};  ///< separated by commas
 };
 
 /// Expands the values of --hosts, which docs/input.md describes, and warns about what it ignores. Throws

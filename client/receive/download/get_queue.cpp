@@ -185,9 +185,8 @@ class GetQueue {
         ContentFacts content;
         content.name = torrent;
         try {
-            TorrentSource source = options_.first ? *std::exchange(options_.first, std::nullopt)
-                                                  : load_source(torrent, options_.authorize,
-                                                                [this] { return stop_.requested(); });
+            TorrentSource source =
+                options_.first ? *std::exchange(options_.first, std::nullopt) : options_.load(torrent);
             if (torrents_.size() > 1 && is_begun(torrent, source))
                 return report_.warning(content, "was specified more than once");
             auto get = std::make_unique<Get>(options_, report_, stop_);

@@ -41,8 +41,8 @@ class GetListener {
 };
 
 struct GetQueueOptions {
-    std::vector<std::string> torrents;           ///< as load_source() takes them
-    fetch::Authorize authorize;                  ///< for those that are URLs
+    std::vector<std::string> torrents;  ///< as `load` takes them
+    std::function<TorrentSource(const std::string&)> load;
     std::optional<TorrentSource> first;          ///< the first of them, if it is loaded already
     DownloadOptions download;                    ///< for each of them
     std::size_t parallel = 64;                   ///< downloads at a time

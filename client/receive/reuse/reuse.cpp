@@ -127,7 +127,7 @@ ReusedContent reuse_older_version(const std::string& manifest_bytes, const manif
         shared = share_intact_files(manifest_bytes, wanted, older.replaced, to, progress);
         shared.pieces = either(std::move(shared.pieces), older.pieces);
     } else if (older.release.verified) {
-        shared = share_files(manifest_bytes, older.release, to, progress);
+        shared = share_files(manifest_bytes, older.release, to, progress, &wanted);
     }
     const bool has_older = is_there(older.path) && (!older.files || !older.files->empty());
     const fs::path from = has_older ? older.path : older.release.root;

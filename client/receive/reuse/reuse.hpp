@@ -39,7 +39,7 @@ void prune_staged(const manifest::Manifest& wanted, const std::filesystem::path&
 /// Fills the staged content `to` with what this host already has, in this order: what an interrupted run
 /// left, the unchanged files of a verified release, older files of the same path, and chunks from anywhere in
 /// the older content. It can be repeated after any interruption. Throws Error: kFileSystem, kInterrupted.
-/// @param wanted  may have fewer files than `manifest_bytes`, unless there is a verified release
+/// @param wanted  may have fewer files than `manifest_bytes`
 ReusedContent reuse_older_version(const std::string& manifest_bytes, const manifest::Manifest& wanted,
                                   const OlderVersion& older, const std::filesystem::path& to,
                                   const manifest::CreateProgressFunction& progress);

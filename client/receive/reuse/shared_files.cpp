@@ -166,8 +166,16 @@ std::vector<StampedFile> link_files(const FilePairs& pairs, const std::vector<bo
 }  // namespace
 
 SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease& earlier, const fs::path& to,
-                        const manifest::CreateProgressFunction& progress) {
+                        const manifest::CreateProgressFunction& progress, const manifest::Manifest* wanted) {
     FilePairs pairs(manifest_bytes, to, earlier);
+    manifest::PathSet part;
+    if (wanted != nullptr && wanted->total_size < pairs.manifest.total_size)
+        for (const manifest::FileEntry& file : wanted->files) part.insert(file.path);
+    const auto is_unwanted = [&](const manifest::FileEntry& file) {
+        return !part.empty() && !part.contains(file.path);
+    };
+    for (std::size_t i = 0; i < pairs.files.size(); ++i)
+        if (is_unwanted(pairs.files[i].entry)) pairs.same[i].reset();
     std::vector<bool> intact;
     for (std::size_t i = 0; i < pairs.older.size(); ++i)
         intact.push_back(earlier.verified->is_unchanged(i, pairs.older[i].on_disk));
@@ -181,8 +189,9 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
         if (!pairs.same[i] || !shared.pieces[file.first_piece] || !shared.pieces[file.end_piece - 1])
             shared.rest.files.push_back(file.entry);
         else
-            shared.sources.push_back(std::move(pairs.older[*pairs.same[i]].on_disk));
+            shared.sources.push_back(pairs.older[*pairs.same[i]].on_disk);
     }
+    std::erase_if(shared.rest.files, is_unwanted);
     return shared;
 }
 
@@ -209,10 +218,7 @@ SharedFiles share_intact_files(const std::string& manifest_bytes, const manifest
         for (std::size_t piece = files[i].first_piece; piece < files[i].end_piece; ++piece)
             if (!good[piece]) intact.distrust(i);
     SharedFiles shared =
-        share_files(manifest_bytes, {manifest_bytes, root, std::move(intact), true}, to, progress);
-    manifest::PathSet paths;
-    for (const manifest::FileEntry& file : wanted.files) paths.insert(file.path);
-    std::erase_if(shared.rest.files, [&](const auto& file) { return !paths.contains(file.path); });
+        share_files(manifest_bytes, {manifest_bytes, root, std::move(intact), true}, to, progress, &wanted);
     shared.earlier_is_intact = false;
     return shared;
 }

@@ -33,8 +33,10 @@ struct SharedFiles {
 /// Puts the unchanged files of a verified release below `to`, as reflinks, hard links or copies, without
 /// hashing them. A file is hard-linked only if all its pieces are complete, so that the download has nothing
 /// to write to it. Throws Error: kFileSystem, kInterrupted.
+/// @param wanted  the only files to share or to list; null: all
 SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease& earlier,
-                        const std::filesystem::path& to, const manifest::CreateProgressFunction& progress);
+                        const std::filesystem::path& to, const manifest::CreateProgressFunction& progress,
+                        const manifest::Manifest* wanted = nullptr);
 
 /// The same for a directory that is to be replaced: hashes it, and shares the `wanted` files that are right.
 SharedFiles share_intact_files(const std::string& manifest_bytes, const manifest::Manifest& wanted,

@@ -46,6 +46,7 @@ containerd:
 # Every node follows these channels. Each of the namespaces, which must exist, gets a read-only claim, here shoal-llm-prod.
 #   - name: llm/prod
 #     namespaces: [inference]
+# With `assigned: true`, only the nodes that 'shoal channel assign' selects follow it. A node's label label.shoal/NAME gives it the label NAME.
 channels: []
 
 preheat:

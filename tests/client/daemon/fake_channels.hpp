@@ -19,6 +19,7 @@ class FakeChannels : public Channels {
     void unfollow(std::string_view channel) override { left.emplace_back(channel); }
     std::vector<FollowView> followed() const override { return views; }
     HostView host() const override { return {}; }
+    void set_labels(std::vector<std::string>) override {}
     void report_now() override {}
     std::vector<UnfollowedRelease> clean(std::string_view, ReleaseDeletion) override { return {}; }
     void say(std::string_view, std::vector<std::string>) override {}

@@ -19,7 +19,7 @@ class JoinCase(unittest.TestCase):
         """Only the origin has shoal."""
         folder = self.enterContext(tempfile.TemporaryDirectory())
         cluster = self.enterContext(Cluster(folder, count, without_shoal=["control", *(f"node{n + 1}" for n in range(count))]))
-        self.origin = cluster.control
+        self.origin, self.network = cluster.control, cluster.network
         self.origin.hand_to_user("shoal", "shoal-tracker")
         for host in cluster.hosts:
             host.hand_to_user()

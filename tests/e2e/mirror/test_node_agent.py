@@ -229,6 +229,19 @@ class NewNode(AgentCase):
         wait_until(lambda: [view["name"] for view in json.loads(self.shoal(self.member, "follow", "--json"))] == ["by/hand"], "the unlisted channel is left")
         self.assertEqual(release.read_text(), "first")
 
+    def test_the_nodes_labels_choose_its_channels(self) -> None:
+        patches = self.start_api({"label.shoal/llm": "true", "label.shoal/vision": "false", "pool": "vision"})
+        self.start_tracker(self.fleet)
+        self.start_daemon(self.origin, self.fleet)
+        self.start_daemon(self.member, self.fleet)
+        self.start(self.member, "node", "run", "--status-file=status", "--node-name=gpu1", "--labels", "--host-labels", "--service-account", self.folder,
+                   fleet=self.fleet)
+        write_tree(self.folder, {"model/weights": "first"})
+        for label in ("vision", "llm"):
+            self.shoal(self.origin, "publish", f"{label}/prod", "model", "--label", label, fleet=self.fleet)
+        wait_until(lambda: patches and patches[-1]["metadata"].get("labels") == {"channel.shoal/llm-prod": "1"}, "the node has the release")
+        self.assertEqual([view["name"] for view in json.loads(self.shoal(self.member, "follow", "--json"))], ["llm/prod"])
+
     def test_the_daemon_gets_the_zone_of_a_node_that_is_labelled_late_and_needs_no_control_port(self) -> None:
         labels: dict[str, str] = {}
         self.start_api(labels)

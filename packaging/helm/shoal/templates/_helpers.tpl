@@ -43,7 +43,7 @@ node's resolver, and the agent writes the tracker's address to the pod's /etc/ho
 
 {{/* Is empty if the agent does not read its Node. */}}
 {{- define "shoal.readsNode" -}}
-{{- if or .Values.node.zone .Values.node.startupTaint .Values.node.releaseLabels }}true{{ end }}
+{{- if or .Values.node.zone .Values.node.startupTaint .Values.node.releaseLabels (include "shoal.assignsChannels" .) }}true{{ end }}
 {{- end }}
 
 {{/* An affinity that also excludes the nodes which lack an image, or have no network or disk of their own. The argument is (list $ AFFINITY). */}}
@@ -164,4 +164,8 @@ In DER, the seed follows 16 bytes of PKCS #8, and the public key follows the hea
 
 {{- define "shoal.newSecret" -}}
 shoal-secret-{{ randBytes 32 | sha256sum }}
+{{- end }}
+
+{{- define "shoal.assignsChannels" -}}
+{{- range .Values.channels }}{{ if .assigned }}true{{ end }}{{ end }}
 {{- end }}

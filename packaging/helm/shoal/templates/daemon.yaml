@@ -161,7 +161,12 @@ spec:
             {{- end }}
             {{- end }}
             {{- range .Values.channels }}
+            {{- if not .assigned }}
             - --follow={{ .name }}
+            {{- end }}
+            {{- end }}
+            {{- if include "shoal.assignsChannels" . }}
+            - --host-labels
             {{- end }}
             {{- range concat .Values.preheat.images .Values.preheat.models }}
             - {{ print "--preheat=" . | quote }}
