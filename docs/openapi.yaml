@@ -293,6 +293,7 @@ paths:
       summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release; with `?change`, takes the outcome of a change
       description: >-
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
+        `?watcher` gives 409 while a watcher with another `source` is running.
         `?watcher` and `?change` need the role `publish` where the tracker has a token file.
         The body of `?change` is a signed change (dev/channel-format.md). The status is 200 if the tracker has it already, or has a later one.
         `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
@@ -350,20 +351,22 @@ paths:
       summary: A daemon's report on itself and all its channels, or its stream of their heads
       security: [{}, {bearer: []}, {channel: []}]
       description: >-
-        The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem` and `reports`.
+        The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem`, `labels` and `reports`.
         Each report has `channel`, and a HostReport as the string `body`. `"left": true` removes the host, for which an access key is not enough. A tracker that knows 100,000 hosts
         answers 503 to a new one. With `?events`, the body is a list of up to 1,000 names of channels.
       requestBody: {required: true, content: {application/json: {schema: {type: [object, array]}}}}
       responses:
         "200":
-          description: The answer to each report, or events `heads` that map each name to the data of its event `head` (null if it is unknown)
+          description: The answer to each report, or events `heads` that map each name to the data of its event `head` (null if it is unknown), and events `labels` with those that a new root of another channel assigns
           content:
             application/json:
               schema:
                 type: object
                 required: [answers]
-                properties: {answers: {type: array, items: {type: object, properties: {status: {type: integer}, body: {type: string}}}}}
-            text/event-stream: {schema: {type: object, additionalProperties: {type: [object, "null"]}}}
+                properties:
+                  answers: {type: array, items: {type: object, properties: {status: {type: integer}, body: {type: string}}}}
+                  assigned: {type: array, items: {type: string}, description: "the channels whose roots have one of the host's labels"}
+            text/event-stream: {schema: {type: [object, array], additionalProperties: {type: [object, "null"]}, items: {type: string}}}
         "401": {$ref: "#/components/responses/Error"}
         "400": {$ref: "#/components/responses/Error"}
   /api/v1/leases/{lease}:
@@ -584,6 +587,7 @@ components:
         name: {type: string, maxLength: 255, description: of the machine}
         problem: {type: string, maxLength: 500, description: empty if there is none}
         stopped: {type: boolean}
+        source: {type: string, maxLength: 255, description: identifies the machine and the directory}
         interval: {type: integer, minimum: 1, maximum: 300, description: the maximum number of seconds until the next heartbeat}
     Watcher:
       type: [object, "null"]
@@ -599,7 +603,8 @@ components:
         host: {type: string, minLength: 1, maxLength: 64, description: "chosen by the host, and its own"}
         name: {type: string, maxLength: 255, description: of the machine}
         place: {type: string, maxLength: 64, description: "a digest of the channel's directory. A new host replaces the one with the same name, place and address, or else the only one with its name if that is silent"}
-        labels: {type: array, maxItems: 8, items: {type: string}}
+        labels: {type: array, maxItems: 16, items: {type: string}}
+        pinned: {type: boolean, description: "it stays with the release `newest`"}
         state: {type: string, enum: [waiting, fetching, fetched, switched, healthy, failed, left], description: "`left` removes the host from the list"}
         why: {type: string, maxLength: 500}
         current: {type: integer, minimum: 0, description: "the release that it uses; 0: none"}
@@ -620,10 +625,10 @@ components:
       properties:
         state:
           type: string
-          enum: [failed, silent, behind, waiting, fetching, switched, fetched, healthy]
+          enum: [failed, silent, behind, waiting, fetching, switched, fetched, healthy, pinned]
           description: >-
             `silent`: no report for three of its intervals. `behind`: it has not reported on the current release, or reports another digest
-            for its number. Otherwise the reported state.
+            for its number. `pinned`: it is healthy with the release to which it is pinned. Otherwise the reported state.
         attention: {type: boolean, description: "true if it has a problem, has failed, is silent, or is far behind the others"}
         percent: {type: [number, "null"]}
         bytes_per_second: {type: [integer, "null"]}
@@ -640,6 +645,7 @@ components:
         name: {type: string}
         zone: {type: string}
         version: {type: string, description: empty until its first report after the tracker's start}
+        labels: {type: array, items: {type: string}}
         free_bytes: {type: [integer, "null"]}
         state: {type: string, description: the worst state of its channels}
         percent: {type: [number, "null"]}

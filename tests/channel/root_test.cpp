@@ -33,6 +33,22 @@ TEST(Root, EveryChangedBitIsRefused) {
                 [](std::string_view bytes) { read_signed_root(bytes, "it"); });
 }
 
+TEST(Root, SignsItsAssignment) {
+    Root root = plain_root();
+    root.hosts = {{"gpu", {}}, {"edge", {"*.json", "small-*"}}};
+    const SignedRoot made = sign_root(root, {key(1)});
+    EXPECT_EQ(read_back(made).root.hosts, root.hosts);
+    expect_only(write_signed_root(made), [](std::string_view bytes) { read_signed_root(bytes, "it"); });
+}
+
+TEST(Root, AHostTakesThePartsOfAllItsLabels) {
+    using Globs = std::vector<std::string>;
+    const std::vector<HostRule> rules{{"one", {"b", "a"}}, {"two", {"c", "a"}}, {"whole", {}}};
+    EXPECT_EQ(files_for(rules, {"two", "one"}), Globs({"a", "b", "c"}));
+    EXPECT_EQ(files_for(rules, {"one", "whole"}), Globs());
+    EXPECT_EQ(files_for(rules, {"other"}), std::nullopt);
+}
+
 TEST(Root, NeedsAsManyOfItsKeysAsItSays) {
     Root root = plain_root();
     root.root_keys = {key(1).public_key(), key(3).public_key(), key(4).public_key()};

@@ -36,6 +36,9 @@ class Load(unittest.TestCase):
     def test_a_tracker_whose_hosts_follow_many_channels(self):
         self.assertIn("1,000 hosts with 50 channels each", self.load("channels", 1000))
 
+    def test_a_tracker_whose_hosts_are_assigned_a_channel(self):
+        self.assertIn("1,000 hosts with one stream each", self.load("assign", 1000))
+
     def test_a_daemon_with_many_torrents(self):
         self.load("torrents", 20)
 

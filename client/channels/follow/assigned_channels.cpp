@@ -130,6 +130,7 @@ std::optional<FollowRecord> AssignedChannels::take(const fetch::HttpLoop::News& 
 
 void AssignedChannels::withdraw(const std::string& name, const FollowRecord& record) {
     withdrawn_[name] = record.settings();
+    withdrawn_[name].pinned.reset();  // no host may have that release when the channel returns
     undeleted_[name] = false;
     save();
 }

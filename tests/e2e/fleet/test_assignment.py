@@ -241,7 +241,7 @@ class Traffic(AssignmentCase):
         """Returns the bytes that each machine has sent and received during a command, the origin first."""
         before = self.network.traffic()
         self.shoal(*args)
-        return [tuple(now - then for then, now in zip(*pair)) for pair in zip(before, self.network.traffic())]
+        return [tuple(now - then for then, now in zip(*pair)) for pair in zip(before.values(), self.network.traffic().values())]
 
     def test_hosts_receive_only_what_is_assigned_to_them(self):
         self.fleet(*(f"stage{n % 4 + 1}" + ",few" * (n < 3) for n in range(8)))

@@ -12,6 +12,7 @@ from shoal_testing.processes import PATIENCE
 
 from . import checker
 from .administration import Administration
+from .assigned_channel import AssignedChannel
 from .channel import Channel
 from .checker import NO_LOSS, RECOVERY, TRUTH, require
 from .containers import Containers
@@ -72,14 +73,16 @@ class Episode:
         self._containers = Containers(testbed)
         self._changes = FileChanges(testbed, self._jobs, self._transfers, self._containers)
         self._staging = StagingChannel(testbed, self._channel, administration)
+        self._assigned = AssignedChannel(testbed, self._channel, self._staging)
         self._outsiders = Outsiders(testbed, self._jobs, self._channel, self._transfers)
         self._channel.create()
         for machine in testbed.hosts:
             self._channel.follow(machine)
         self._staging.create()
+        self._assigned.create()
         self.settle()
         return actions_of(self, self._jobs, self._transfers, Releases(testbed, self._jobs, self._channel), administration, self._faults,
-                          self._changes, self._containers, self._staging, self._outsiders)
+                          self._changes, self._containers, self._staging, self._assigned, self._outsiders)
 
     def _log(self, line):
         with open(self._logs / "steps.log", "a", encoding="utf-8") as log:
@@ -136,6 +139,7 @@ class Episode:
         self._await(self._channel.unsettled)
         self._channel.note_settled()
         self._await(self._staging.unsettled_staging)
+        self._await(self._assigned.unsettled_assignment)
         self._containers.check()
         self._changes.check_edits()
         self._transfers.check_missing()

@@ -6,6 +6,7 @@ the files that the work uses, because most others would change nothing.
 
 import random
 
+from .assigned_channel import PARTS
 from .script import Configuration, Script
 
 _AREAS = {"get": "got", "add": "downloads", "pull": "cache", "push": "pushed"}
@@ -19,7 +20,8 @@ _PEERS = ("wrong", "lacks", "garbage", "takes", "stalls", "crowd", "guests")
 def generate(seed, rounds):
     generator = _Generator(seed)
     steps = [step for _ in range(rounds) for step in generator.round()]
-    steps = [*(step for name in _FIRST_RELEASES for step in (f"publish {name} operator wait", "settle")), *steps, generator.last_release(), "settle"]
+    steps = [*(step for name in _FIRST_RELEASES for step in (f"publish {name} operator wait", "settle")), *generator.first_placement(), *steps,
+             generator.last_release(), "settle"]
     return Script(generator.configuration, steps)
 
 
@@ -57,17 +59,35 @@ class _Generator:
             steps += [f"publish-staging {name}", self._pick("pause 0", "settle")]
         if self._chance(0.5):
             steps += self._pick(self._fault, self._fault, self._wear)(*works[0])
-        steps += [step for step, _ in works]
+        steps += [*self._placement(), *(step for step, _ in works)]
         for _ in range(self._random.randint(0, 3)):
             work = self._pick(*works)
             steps.append(f"pause {self._random.uniform(0.1, 1.5):.2f}" if self._chance(0.7) else "wait 8")
             steps += self._pick(self._fault, self._fault, self._file_change, self._later_wear, self._interference, self._outsider)(*work)
             if self._chance(0.4):
                 steps += self._again(*work)
-        steps.append(self._pick("pause 1", "wait 3", "wait 8", "wait 15"))
+        steps += [*self._placement(), self._pick("pause 1", "wait 3", "wait 8", "wait 15")]
         if self._chance(0.3):
             steps += ["heal", *self._again(*works[0])]
         return [*steps, "settle"]
+
+    def _labelled_hosts(self):
+        return [] if self.configuration.security == "open" else self._hosts[:self.configuration.staging]
+
+    def _labels(self, counts=(0, 1, 1, 2, 2)):
+        return " ".join(self._random.sample(list(PARTS), self._pick(*counts)))
+
+    def first_placement(self):
+        labels = [f"label {host} {self._labels((1, 2))}" for host in self._labelled_hosts()]
+        return labels and [*labels, "publish-staging v1", f"assign {self._labels((2, 3))}", "settle", "promote", "settle"]
+
+    def _placement(self):
+        if not self._labelled_hosts():
+            return []
+        host = self._pick(*self._labelled_hosts())
+        promotion = [f"publish-staging {self._pick(*_FIRST_RELEASES)}", "pause 3", "promote"]
+        return self._pick([f"label {host} {self._labels()}".strip()], [f"assign {self._labels()}".strip()], promotion, [f"pin {host}", *promotion],
+                          ["promote"], [f"unpin {host}"])
 
     def last_release(self):
         return self._pick("publish last ci wait", "canary last 50%,100% ci wait")

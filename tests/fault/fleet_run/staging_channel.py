@@ -12,15 +12,15 @@ NAME, FILE = "llm/staging", "llm-staging.channel"
 class StagingChannel:
     def __init__(self, testbed, channel, administration):
         self._testbed, self._channel, self._administration = testbed, channel, administration
-        self._hosts = testbed.hosts[:testbed.configuration.staging]
-        self._newest = None
+        self.hosts = testbed.hosts[:testbed.configuration.staging]
+        self.newest = None
 
     def create(self):
         testbed = self._testbed
-        if self._hosts:
+        if self.hosts:
             self._channel.administer("channel", "create", NAME, "--root", "root.key", "--publisher", "publisher.pub", "--tracker", testbed.announce_url)
             self._channel.register()
-        for machine in self._hosts:
+        for machine in self.hosts:
             run([*machine.environment(), testbed.programs / "shoal", "follow", testbed.operator / FILE, "--to", STAGING,
                  "--place", testbed.configuration.place], machine.host, check=True)
 
@@ -28,12 +28,12 @@ class StagingChannel:
     def publish_staging(self, name):
         """The origin's daemon serves the release from then on."""
         testbed = self._testbed
-        skip_unless(self._hosts)
+        skip_unless(self.hosts)
         self._administration.require_quiet()
         self._channel.administer("publish", NAME, testbed.source(testbed.origin, name), "--no-wait", "--key", "publisher.key",
                                  "--token-file", testbed.token_file, "--fleet", testbed.fleet_file)
-        self._newest = name
+        self.newest = name
 
     def unsettled_staging(self):
-        return [f"in {NAME} on {machine.name}, {wrong}" for machine in self._hosts if self._newest and machine in self._testbed.hosts
-                if (wrong := checker.difference(machine.path(STAGING) / "current", self._testbed.files(self._newest)))]
+        return [f"in {NAME} on {machine.name}, {wrong}" for machine in self.hosts if self.newest and machine in self._testbed.hosts
+                if (wrong := checker.difference(machine.path(STAGING) / "current", self._testbed.files(self.newest)))]

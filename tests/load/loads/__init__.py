@@ -6,10 +6,11 @@ done      what was done so far, in words
 PAUSE     seconds between two calls of `requests`
 SIZE      how much there is of what UNIT names, unless said otherwise"""
 
+from .assignments import Assignments
 from .channels import Channels
 from .clients import Clients
 from .torrents import Torrents
 from .tracker import Tracker
 from .turnover import Turnover
 
-LOADS = {"tracker": Tracker, "channels": Channels, "torrents": Torrents, "clients": Clients, "turnover": Turnover}
+LOADS = {"tracker": Tracker, "channels": Channels, "assign": Assignments, "torrents": Torrents, "clients": Clients, "turnover": Turnover}

@@ -7,13 +7,13 @@ import json
 import pathlib
 import resource
 import time
+from typing import Any
 
 from shoal_testing import programs
 from shoal_testing.processes import PATIENCE, run
 from shoal_testing.tools import program
 
 TOKEN = "the-token-of-this-load"
-NAMES = [f"model/{number}" for number in range(50)]
 INTERVAL = 15  # seconds between a daemon's reports
 
 
@@ -21,6 +21,7 @@ class Channels:
     """shoal-tracker with default limits. Each host holds a stream of 50 channels' heads, as a daemon does. A request is its report on all of them."""
 
     UNIT, SIZE, PAUSE = "hosts", 1000, 0.05
+    NAMES = [f"model/{number}" for number in range(50)]
 
     def __init__(self, folder: pathlib.Path, size: int) -> None:
         self._folder = folder
@@ -33,7 +34,7 @@ class Channels:
             self._tracker = self._stack.enter_context(programs.Tracker("--admin-token", TOKEN, db=self._folder / "swarms.db"))
             self.pid = self._tracker.process.pid
             self._register()
-            self._streams = [self._post(self._connect(), "?events", NAMES) for _ in range(self._size)]
+            self._streams = [self._post(self._connect(), "?events", self._streamed(host)) for host in range(self._size)]
             self._connections = [self._connect() for _ in range(self._size)]
             for host in range(self._size):
                 self._report(host)
@@ -55,15 +56,15 @@ class Channels:
     @property
     def done(self) -> str:
         hosts = json.loads(self._tracker.request("/api/v1/hosts").body)["hosts"]
-        assert [len(host["channels"]) for host in hosts] == [len(NAMES)] * self._size, "the tracker has lost reports"
+        assert [len(host["channels"]) for host in hosts] == [len(self.NAMES)] * self._size, "the tracker has lost reports"
         for stream in self._streams:
             data = next(line for line in stream if line.startswith(b"data: "))
-            assert sorted(json.loads(data.removeprefix(b"data: "))) == sorted(NAMES)
-        return f"{len(hosts):,} hosts with {len(NAMES)} channels each at the end"
+            assert sorted(json.loads(data.removeprefix(b"data: "))) == sorted(self.NAMES)
+        return f"{len(hosts):,} hosts with {len(self.NAMES)} channels each at the end"
 
     def _register(self) -> None:
         run([program("shoal"), "key", "new", "root"], cwd=self._folder).check_returncode()
-        for name in NAMES:
+        for name in self.NAMES:
             run([program("shoal"), "channel", "create", name, "--root", "root.key", "--publisher", "root.pub", "--tracker",
                  f"{self._tracker.url}/announce"], cwd=self._folder).check_returncode()
         for file in self._folder.glob("*.channel"):
@@ -84,10 +85,21 @@ class Channels:
         assert answer.status == 200, answer.read()
         return answer
 
+    def _streamed(self, _host: int) -> list[str]:
+        return self.NAMES
+
+    def _reported(self, _host: int) -> list[str]:
+        return self.NAMES
+
     def _report(self, host: int) -> float:
+        begin = time.monotonic()
+        self._answer(host)
+        return time.monotonic() - begin
+
+    def _answer(self, host: int) -> dict[str, Any]:
         identity = {"host": f"{host:016x}", "name": f"gpu{host}"}
         body = json.dumps({**identity, "labels": [], "state": "waiting", "why": "", "current": 0, "newest": 0, "sequence": 0, "interval": INTERVAL})
-        begin = time.monotonic()
-        answer = json.load(self._post(self._connections[host], "", {**identity, "reports": [{"channel": name, "body": body} for name in NAMES]}))
+        reports = [{"channel": name, "body": body} for name in self._reported(host)]
+        answer: dict[str, Any] = json.load(self._post(self._connections[host], "", {**identity, "labels": ["all"], "reports": reports}))
         assert all(one["status"] == 200 for one in answer["answers"]), answer
-        return time.monotonic() - begin
+        return answer
