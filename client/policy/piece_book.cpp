@@ -79,13 +79,14 @@ bool PieceBook::any_left() {
     return !own_.empty() || !others_.empty() || !doubtful_.empty();
 }
 
-std::optional<PieceIndex> PieceBook::next(const std::function<bool(PieceIndex)>& peer_has) {
+std::optional<PieceIndex> PieceBook::next(const std::function<bool(PieceIndex)>& declines) {
     trim();
     for (auto* line : {&own_, &others_}) {
-        if (line->empty()) continue;
-        // Nobody has a fresh piece, so this peer lacks it.
-        const PieceIndex piece = line->front();
-        line->pop_front();
+        const auto found =
+            std::ranges::find_if(*line, [&](PieceIndex one) { return fresh(one) && !declines(one); });
+        if (found == line->end()) continue;
+        const PieceIndex piece = *found;
+        line->erase(found);
         return piece;
     }
     const std::size_t depth = std::min(doubtful_.size(), kLookAhead);
@@ -93,7 +94,7 @@ std::optional<PieceIndex> PieceBook::next(const std::function<bool(PieceIndex)>&
         const PieceIndex piece = doubtful_.front();
         doubtful_.pop_front();
         if (!doubtful(piece)) continue;
-        if (!peer_has(piece)) return piece;
+        if (!declines(piece)) return piece;
         doubtful_.push_back(piece);
     }
     return std::nullopt;

@@ -34,9 +34,10 @@ class PieceBook {
     /// Nobody claims it and nobody was given it.
     [[nodiscard]] bool fresh(PieceIndex piece) const;
 
-    /// The next piece for a peer that lacks it: fresh ones that are this origin's own, then other origins'
-    /// fresh ones, then those that one peer claims without proof. Looks at a bounded number of the last kind.
-    std::optional<PieceIndex> next(const std::function<bool(PieceIndex)>& peer_has);
+    /// The next piece that a peer does not decline: fresh ones that are this origin's own, then other
+    /// origins' fresh ones, then those that one peer claims without proof. Looks at a bounded number of the
+    /// last kind.
+    std::optional<PieceIndex> next(const std::function<bool(PieceIndex)>& declines);
     /// Whether next() could find something for some peer.
     [[nodiscard]] bool any_left();
     /// The origins changed.

@@ -13,8 +13,9 @@ Ration::Ration(Layout layout, OriginId self, std::uint64_t seed, const RationOpt
     : state_(std::make_unique<State>(layout, self, seed, options, std::move(link), std::move(on_turn))) {}
 Ration::~Ration() = default;
 
-void Ration::peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host) {
-    state_->join(peer, kind, group, host, now);
+void Ration::peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host,
+                         std::vector<bool> skips) {
+    state_->join(peer, kind, group, host, std::move(skips), now);
 }
 void Ration::peer_left(PeerId peer, TimePoint now) {
     state_->leave(peer, now);

@@ -51,6 +51,8 @@ struct RationOptions {
 /// - Standard peers know nothing of this and see a seed. Until the release they get their share by head
 /// count, and the
 ///   piece they ask for counts as handed out.
+/// - A peer that takes only some files is offered only their pieces. It is released by itself once those are
+///   safe, because nobody may ever want the others.
 /// - The torrents of one origin share the window: see LinkWindow.
 ///
 /// Driven by one thread. Costs O(log peers) an event, one bit a peer and piece.
@@ -97,7 +99,9 @@ class Ration {
     ~Ration();
 
     /// @param group  peers that share an uplink: kOwnGroup in the origin's zone, and 0 in an unknown one
-    void peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host = 0);
+    /// @param skips  by piece, for a shoal peer that takes only some files
+    void peer_joined(PeerId peer, Kind kind, std::uint32_t group, TimePoint now, HostId host = 0,
+                     std::vector<bool> skips = {});
     void peer_left(PeerId peer, TimePoint now);
     void peer_has(PeerId peer, PieceIndex piece, TimePoint now);
     /// All of one message: a bitfield says no more about the peer's pace than a HAVE does.

@@ -77,7 +77,7 @@ Duration Ration::State::patience(Duration most) const {
 
 void Ration::State::note_silence(Peer& peer, TimePoint now) {
     // Whoever is complete has nothing more to say.
-    if (peer.standard || peer.silent || peer.has_count == layout_.pieces) return;
+    if (peer.standard || peer.silent || peer.is_complete()) return;
     if (!peer.pulse.stopped(now, haves_, patience(options_.shortest_silence))) return;
     peer.silent = true;
     while (!peer.hand_outs.empty()) withdraw(peer, peer.hand_outs.back().piece);
@@ -222,6 +222,7 @@ void Ration::State::sweep(TimePoint now) {
             peer.rests_until.reset();
             roster_.reorder(peer);
         }
+        if (std::exchange(peer.finds_nothing, false)) roster_.reorder(peer);
         note_silence(peer, now);
         std::vector<PieceIndex> stuck;
         for (const HandOut& out : peer.hand_outs) {
@@ -285,7 +286,12 @@ bool Ration::State::hand_out_one(Hosts hosts, TimePoint now) {
         if (peer == nullptr) return false;
         refused.insert(peer->id);
         if (hosts == Hosts::kBelowTheirPart && !link_->below_its_part(peer->host)) continue;
-        const auto piece = book_.next([&](PieceIndex p) { return bool{peer->has[p]}; });
+        const auto piece = book_.next([&](PieceIndex p) { return !peer->needs(p); });
+        if (!piece && !peer->skips.empty()) {
+            peer->finds_nothing = true;
+            roster_.reorder(*peer);
+            refused.erase(peer->id);
+        }
         if (!piece) continue;
         hand_out(*peer, *piece, now);
         link_->set_wanting(id_, book_.any_left(), rank(), now);
@@ -308,7 +314,7 @@ void Ration::State::repeat_overdue(TimePoint now) {
     for (const PieceIndex piece : overdue) {
         Peer* const peer = full(now) ? nullptr : roster_.next(1);
         if (peer == nullptr) return;
-        if (!peer->has[piece] && peer->find(piece) == nullptr) hand_out(*peer, piece, now);
+        if (peer->needs(piece) && peer->find(piece) == nullptr) hand_out(*peer, piece, now);
     }
 }
 
@@ -322,6 +328,7 @@ bool Ration::State::holds(TimePoint now) {
 
 void Ration::State::release_when_done(TimePoint now) {
     if (released) return;
+    if (with_parts_ > 0) release_parts();
     const bool all_out =
         !book_.any_left() && taken_ == 0 && book_.safe_count() + handed_out_ >= layout_.pieces;
     if (!(all_out || book_.all_safe()) || holds(now)) return;
@@ -342,6 +349,18 @@ void Ration::State::release_to_some() {
         if (peer.shown_all || peer.standard || peer.silent || !peer.hand_outs.empty()) continue;
         peer.shown_all = true;
         ++shown;
+        actions.push_back({Action::What::kRelease, id});
+    }
+}
+
+void Ration::State::release_parts() {
+    for (auto& [id, peer] : roster_.all()) {
+        if (peer.skips.empty() || peer.shown_all) continue;
+        PieceIndex& piece = peer.first_unsafe;
+        while (piece < layout_.pieces && (!peer.needs(piece) || book_.safe(piece))) ++piece;
+        if (piece < layout_.pieces) continue;
+        peer.shown_all = true;
+        roster_.reorder(peer);
         actions.push_back({Action::What::kRelease, id});
     }
 }
@@ -369,9 +388,16 @@ void Ration::State::release(TimePoint now) {
     link_->serve(now);
 }
 
-void Ration::State::join(PeerId id, Kind kind, std::uint32_t group, HostId host, TimePoint now) {
+void Ration::State::join(PeerId id, Kind kind, std::uint32_t group, HostId host, std::vector<bool> skips,
+                         TimePoint now) {
     const bool standard = kind == Kind::kStandard;
-    roster_.add(id, standard, group, layout_.pieces).host = host;
+    Peer& peer = roster_.add(id, standard, group, layout_.pieces);
+    peer.host = host;
+    if (!skips.empty()) {
+        skips.resize(layout_.pieces);
+        peer.skips = std::move(skips);
+        ++with_parts_;
+    }
     if (standard) {
         share_.joined(id, now);
     } else {
@@ -394,7 +420,8 @@ void Ration::State::leave(PeerId id, TimePoint now) {
         id_ = link_->to_the_back(id_);
     }
     // Two complete hosts hang up on each other. Whoever has all of it goes on serving the others.
-    if (!peer->silent && peer->has_count < layout_.pieces) unclaim_all(*peer);
+    if (!peer->silent && !peer->is_complete()) unclaim_all(*peer);
+    if (!peer->skips.empty()) --with_parts_;
     if (peer->standard) {
         share_.left(id, now);
     } else {

@@ -36,7 +36,7 @@ class Ration::State final : private LinkWindow::Torrent {
     State& operator=(const State&) = delete;
     ~State();
 
-    void join(PeerId id, Kind kind, std::uint32_t group, HostId host, TimePoint now);
+    void join(PeerId id, Kind kind, std::uint32_t group, HostId host, std::vector<bool> skips, TimePoint now);
     void leave(PeerId id, TimePoint now);
     void has(PeerId id, std::span<const PieceIndex> pieces, TimePoint now);
     void has_all(PeerId id, TimePoint now);
@@ -89,6 +89,7 @@ class Ration::State final : private LinkWindow::Torrent {
     void repeat_overdue(TimePoint now);
     void release_when_done(TimePoint now);
     void release_to_some();
+    void release_parts();
     [[nodiscard]] bool stalled(const Peer& peer, const HandOut& out, TimePoint now) const;
     [[nodiscard]] std::uint32_t window() const { return link_->size(); }
     void give_up_when_stuck(TimePoint now);
@@ -126,8 +127,9 @@ class Ration::State final : private LinkWindow::Torrent {
     std::uint64_t bytes_sent_ = 0;
     std::array<double, 15> recent_seconds_{};  ///< from hand-out to HAVE, of the last few pieces
     std::uint64_t timed_ = 0;
-    double usual_seconds_ = 0;  ///< their median
-    std::size_t shoal_ = 0;     ///< peers
+    double usual_seconds_ = 0;    ///< their median
+    std::size_t shoal_ = 0;       ///< peers
+    std::size_t with_parts_ = 0;  ///< of those
     std::uint64_t finished_at_last_tick_ = 0;
     TimePoint swept_{};
     std::optional<TimePoint> stuck_since_;

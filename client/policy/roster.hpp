@@ -44,6 +44,17 @@ class Roster {
         bool shown_all = false;  ///< it may ask for any piece, before the release
         bool silent = false;     ///< it stopped: served nothing, and nothing counts as safe for its sake
 
+        std::vector<bool> skips;      ///< empty unless it takes only some files
+        PieceIndex first_unsafe = 0;  ///< of those files, when they were last looked at
+        bool finds_nothing = false;   ///< none of their pieces was left to offer, since the last sweep
+
+        [[nodiscard]] bool needs(PieceIndex piece) const {
+            return !has[piece] && (skips.empty() || !skips[piece]);
+        }
+        /// It needs no more offers, and may stop announcing its pieces.
+        [[nodiscard]] bool is_complete() const {
+            return has_count == has.size() || (shown_all && !skips.empty());
+        }
         [[nodiscard]] HandOut* find(PieceIndex piece);
     };
 

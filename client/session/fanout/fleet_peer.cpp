@@ -16,6 +16,8 @@ PeerHandshake read_handshake(const lt::bdecode_node& message) {
     PeerHandshake handshake;
     if (const auto ours = message.dict_find_dict(std::string(wire::kHandshakeKey))) {
         handshake.is_shoal = true;
+        const auto skips = ours.dict_find_string_value(std::string(wire::kSkipsKey));
+        handshake.skips = {skips.data(), skips.size()};
         if (const auto id = ours.dict_find_int(std::string(wire::kRationKey)))
             handshake.origin = static_cast<policy::OriginId>(id.int_value());
     }
@@ -54,7 +56,7 @@ bool FleetPeer::has_roles() {
 }
 
 bool FleetPeer::on_handshake(lt::span<const char>) {
-    // The extended handshake of a shoal host that wants only some files is that of a standard client.
+    // The extended handshake of a shoal host may be that of a standard client.
     if (is_client(connection, "SH"))
         standard = nullptr;
     else if (const auto torrent = torrent_.lock(); torrent && zone)

@@ -15,13 +15,17 @@ namespace shoal::client {
 namespace lt = libtorrent;
 
 void LeecherPeer::add_handshake(lt::entry& handshake) {
-    offered_ = torrent_.wants_everything();
-    if (!offered_) return;
-    handshake[std::string(wire::kHandshakeKey)] = lt::entry(lt::entry::dictionary_type{});
+    skips_ = torrent_.skipped_pieces();
+    if (skips_.size() > wire::kMaxSkipsBytes) return;
+    lt::entry& ours = handshake[std::string(wire::kHandshakeKey)];
+    ours = lt::entry(lt::entry::dictionary_type{});
+    if (!skips_.empty()) ours[std::string(wire::kSkipsKey)] = skips_;
 }
 
 bool LeecherPeer::on_peer_handshake(const PeerHandshake& handshake) {
-    if (!handshake.is_shoal || !offered_) return false;
+    if (!handshake.is_shoal || skips_.size() > wire::kMaxSkipsBytes) return false;
+    // Hosts with different parts have little to say to each other, which would look like a failure.
+    if (!handshake.origin && !(skips_.empty() && handshake.skips.empty())) return false;
     met_ = true;
     torrent_.neighbours().met();
     grace_.give();
@@ -156,7 +160,7 @@ void LeecherPeer::tick() {
     // libtorrent fills slots that came free every few seconds.
     if (connection_.is_choked() && connection_.is_peer_interested()) connection_.maybe_unchoke_this_peer();
     if (!link_) return;
-    if (link_->rationed() && !torrent_.wants_everything()) {
+    if (link_->rationed() && torrent_.skipped_pieces() != skips_) {
         torrent_.reconnect_as_standard(connection_);
         return;
     }

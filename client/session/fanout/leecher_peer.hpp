@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "client/policy/choke_grace.hpp"
 #include "client/policy/leecher.hpp"
@@ -44,10 +45,10 @@ class LeecherPeer final : public PeerRole {
 
     policy::ChokeGrace grace_;
     policy::Pulse pulse_;
-    int unanswered_ = 0;    ///< of its requests
-    bool wanted_ = false;   ///< it wants what we have
-    bool met_ = false;      ///< its extended handshake was one of ours
-    bool offered_ = false;  ///< that this origin may ration us
+    int unanswered_ = 0;   ///< of its requests
+    bool wanted_ = false;  ///< it wants what we have
+    bool met_ = false;     ///< its extended handshake was one of ours
+    std::string skips_;    ///< as our handshake had them
     std::optional<policy::OriginLink> link_;
 };
 

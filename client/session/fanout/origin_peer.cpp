@@ -29,14 +29,15 @@ void OriginPeer::add_handshake(lt::entry& handshake) {
 
 bool OriginPeer::on_peer_handshake(const PeerHandshake& handshake) {
     shoal_ = handshake.is_shoal;
+    skips_ = shoal_ ? handshake.skips.substr(0, wire::kMaxSkipsBytes) : "";
     if (shoal_) grace_.give();
     // It holds everything and hides it, as we do: nothing to ration between us. Leechers tell us about it.
     another_origin_ = handshake.origin.has_value();
     if (another_origin_ || id_) return true;
     dont_have_id_ = handshake.dont_have_id;
     group_ = torrent_.group_of(handshake.zone);
-    id_ =
-        torrent_.add_peer(connection_, shoal_ ? Kind::kShoal : Kind::kStandard, told_, dont_have_id_, group_);
+    id_ = torrent_.add_peer(connection_, shoal_ ? Kind::kShoal : Kind::kStandard, told_, dont_have_id_,
+                            group_, skips_);
     return true;
 }
 
@@ -46,7 +47,7 @@ void OriginPeer::set_supplied(bool supplied) {
         if (id_) torrent_.remove_peer(*std::exchange(id_, std::nullopt));
         return;
     }
-    id_ = torrent_.add_peer(connection_, Kind::kShoal, told_, dont_have_id_, group_);
+    id_ = torrent_.add_peer(connection_, Kind::kShoal, told_, dont_have_id_, group_, skips_);
     on_bitfield(internals::pieces_of(connection_));
 }
 

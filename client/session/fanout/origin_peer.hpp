@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "client/policy/choke_grace.hpp"
 #include "client/policy/ration.hpp"
@@ -38,6 +39,7 @@ class OriginPeer final : public PeerRole {
 
     std::optional<policy::PeerId> id_;
     policy::ChokeGrace grace_;
+    std::string skips_;
     std::uint32_t group_ = 0;
     std::uint8_t dont_have_id_ = 0;
     bool supplied_ = false;

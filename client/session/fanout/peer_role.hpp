@@ -15,7 +15,8 @@ class TorrentPolicy;
 
 /// What a peer's extended handshake (BEP 10) says about the fan-out.
 struct PeerHandshake {
-    bool is_shoal = false;                   ///< and it wants every piece
+    bool is_shoal = false;
+    std::string_view skips;  ///< a bitfield, if it takes only some files; points into the message
     std::optional<policy::OriginId> origin;  ///< if it rations
     std::string_view zone;                   ///< points into the message; may be empty
     policy::HostId zone_host = 0;

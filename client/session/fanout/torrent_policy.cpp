@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <libtorrent/bitfield.hpp>
 #include <libtorrent/download_priority.hpp>
 #include <libtorrent/torrent_info.hpp>
 #include <libtorrent/torrent_status.hpp>
@@ -153,10 +154,14 @@ void TorrentPolicy::on_piece_failed(lt::piece_index_t piece) {
 }
 
 policy::PeerId TorrentPolicy::add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
-                                       std::uint8_t dont_have_id, std::uint32_t group) {
+                                       std::uint8_t dont_have_id, std::uint32_t group,
+                                       std::string_view skips) {
+    const lt::bitfield bits(skips.data(), static_cast<int>(skips.size() * 8));
+    std::vector<bool> skipped;
+    for (const bool bit : bits) skipped.push_back(bit);
     const policy::PeerId id = next_peer_++;
     peers_.emplace(id, Peer{connection, told, dont_have_id});
-    ration_->peer_joined(id, kind, group, now(), host_of(connection));
+    ration_->peer_joined(id, kind, group, now(), host_of(connection), std::move(skipped));
     act();
     return id;
 }
@@ -298,9 +303,13 @@ policy::TimePoint TorrentPolicy::idle_since(const lt::address& origin) const {
     return other == uplink_->origins_at_work.end() ? idle_since_ : std::max(idle_since_, other->second);
 }
 
-bool TorrentPolicy::wants_everything() const {
+std::string TorrentPolicy::skipped_pieces() const {
     const auto priorities = torrent_.get_piece_priorities();
-    return !std::ranges::contains(priorities, lt::dont_download);
+    if (!std::ranges::contains(priorities, lt::dont_download)) return {};
+    lt::bitfield bits(static_cast<int>(priorities.size()), false);
+    for (int piece = 0; piece < bits.size(); ++piece)
+        if (priorities[static_cast<std::size_t>(piece)] == lt::dont_download) bits.set_bit(piece);
+    return {bits.data(), (priorities.size() + 7) / 8};
 }
 
 void TorrentPolicy::tell_origins() {

@@ -94,7 +94,7 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     [[nodiscard]] policy::Ration* ration() { return ration_.get(); }
     [[nodiscard]] policy::OriginId self() const { return self_; }
     policy::PeerId add_peer(const Connection& connection, policy::Ration::Kind kind, bool told,
-                            std::uint8_t dont_have_id, std::uint32_t group);
+                            std::uint8_t dont_have_id, std::uint32_t group, std::string_view skips = {});
     /// Returns the group of Ration::peer_joined() for a peer's zone, which may be empty.
     [[nodiscard]] std::uint32_t group_of(std::string_view zone) const;
     void remove_peer(policy::PeerId peer);
@@ -111,8 +111,9 @@ class TorrentPolicy : public libtorrent::torrent_plugin, public std::enable_shar
     /// @param origin  nothing: the connection ended or was released
     void origin_is(const Connection& connection, std::uint8_t message_id,
                    std::optional<policy::OriginId> origin);
-    /// An origin would show pieces that are never fetched to a leecher of some files only.
-    [[nodiscard]] bool wants_everything() const;
+    /// Returns the bitfield of the pieces that this host does not take, or nothing if it takes all.
+    [[nodiscard]] std::string skipped_pieces() const;
+    [[nodiscard]] bool wants_everything() const { return skipped_pieces().empty(); }
     /// Since when this torrent got nothing, nor another one that this origin serves first.
     [[nodiscard]] policy::TimePoint idle_since(const libtorrent::address& origin) const;
     void reconnect_as_standard(const Connection& connection);

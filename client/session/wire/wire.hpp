@@ -49,6 +49,9 @@ std::optional<StripeOffer> parse_stripes(std::string_view body);
 
 inline constexpr std::string_view kHandshakeKey = "shoal";
 inline constexpr std::string_view kRationKey = "ration";
+inline constexpr std::string_view kSkipsKey = "skips";
+/// Of that bitfield. It bounds the origin's search for a piece that the peer takes.
+inline constexpr std::size_t kMaxSkipsBytes = 2048;
 inline constexpr std::string_view kOriginsMessage = "shoal_origins";
 /// What we call it. libtorrent and its own plugins use 1 to 8.
 inline constexpr std::uint8_t kOriginsId = 27;

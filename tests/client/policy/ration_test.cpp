@@ -28,6 +28,29 @@ TEST(Ration, ShowsEachPieceToOnePeerAndReleasesWhenTheSwarmHasThemAll) {
     EXPECT_EQ(origin.ration.status().bytes_sent, 64ULL * kPieceSize);
 }
 
+TEST(Ration, OffersEachPeerItsPartAndReleasesItAlthoughNobodyWantsTheRest) {
+    constexpr PeerId kPeers = 24;
+    Origin origin(64, 4);
+    const auto takes = [](PeerId peer, PieceIndex piece) { return piece == 63 || piece / 16 == peer % 3; };
+    for (PeerId peer = 1; peer <= kPeers; ++peer) {
+        std::vector<bool> skips;
+        for (PieceIndex piece = 0; piece < 64; ++piece) skips.push_back(!takes(peer, piece));
+        origin.ration.peer_joined(peer, Ration::Kind::kShoal, 0, origin.now, 0, skips);
+    }
+    origin.settle();
+    while (origin.shown_in_all() > 0)
+        for (PeerId peer = 1; peer <= kPeers; ++peer) {
+            if (origin.shown[peer].empty()) continue;
+            EXPECT_TRUE(takes(peer, *origin.shown[peer].begin()));
+            origin.finish_one(peer);
+        }
+    EXPECT_EQ(origin.released_to.size(), kPeers);
+    EXPECT_EQ(origin.ration.status().bytes_sent, 49ULL * kPieceSize);
+
+    origin.join(99);
+    EXPECT_EQ(origin.shown[99].size(), 1U) << "the rest is still rationed";
+}
+
 TEST(Ration, ServesTheLeastLoadedAndThenWhoeverWaitedLongest) {
     Origin origin(64, 3);
     for (PeerId peer = 1; peer <= 4; ++peer) origin.join(peer);

@@ -244,15 +244,15 @@ class Traffic(AssignmentCase):
         return [tuple(now - then for then, now in zip(*pair)) for pair in zip(before.values(), self.network.traffic().values())]
 
     def test_hosts_receive_only_what_is_assigned_to_them(self):
-        self.fleet(*(f"stage{n % 4 + 1}" + ",few" * (n < 3) for n in range(8)))
+        self.fleet(*(f"stage{n % 4 + 1}" + ",few" * (n < 3) + f" zone=hall-{n // 3}" for n in range(8)))
         size = 4 * 12_000_000
         stages = [f"--label=stage{n}=*.json,shard-{n}" for n in (1, 2, 3, 4)]
         few = self.measure("publish", "llm/staging", self.model("v1", self.shards(4, size // 4)), "--label", "few")
         promoted = self.measure("publish", "llm/prod", "llm/staging@1", "--label", "few")
         parts = self.measure("publish", "llm/parts", self.model("v2", self.shards(4, size // 4)), *stages)
-        print(few, promoted, [[round(one / size, 3) for one in host] for host in parts])
         self.assertLess(max(max(host) for host in few[4:]), 100_000)
         self.assertLess(max(max(host) for host in promoted), 1_000_000)
+        self.assertLess(max(received for _, received in parts[1:]), 0.3 * size)
 
 
 class Watchers(AssignmentCase):

@@ -14,6 +14,7 @@ class Assignments(Channels):
     when each host has learnt of that as a daemon does: by an event, a report, and a download of the root. The hosts take turns in one thread."""
 
     NAMES = [f"model/{number}" for number in range(200)]
+    HEADERS = {"Authorization": f"Bearer {TOKEN}"}  # the hosts of a fleet are not local users
     PAUSE = 1
     _is_assigned = False
 
@@ -38,7 +39,7 @@ class Assignments(Channels):
         for host, (stream, connection) in enumerate(zip(self._streams, self._connections)):
             next(line for line in stream if line.startswith(b"event: labels"))
             assert self._answer(host)["assigned"] == self.NAMES[:self._is_assigned]
-            connection.request("GET", f"/api/v1/channels/{self.NAMES[0]}?part=root")
+            connection.request("GET", f"/api/v1/channels/{self.NAMES[0]}?part=root", headers=self.HEADERS)
             assert connection.getresponse().read() == root
         return [time.monotonic() - begin]
 

@@ -22,6 +22,7 @@ class Channels:
 
     UNIT, SIZE, PAUSE = "hosts", 1000, 0.05
     NAMES = [f"model/{number}" for number in range(50)]
+    HEADERS: dict[str, str] = {}
 
     def __init__(self, folder: pathlib.Path, size: int) -> None:
         self._folder = folder
@@ -73,14 +74,13 @@ class Channels:
     def _connect(self) -> http.client.HTTPConnection:
         return self._stack.enter_context(contextlib.closing(http.client.HTTPConnection("127.0.0.1", self._tracker.port, timeout=PATIENCE)))
 
-    @staticmethod
-    def _post(connection: http.client.HTTPConnection, query: str, body: object) -> http.client.HTTPResponse:
+    def _post(self, connection: http.client.HTTPConnection, query: str, body: object) -> http.client.HTTPResponse:
         try:
-            connection.request("POST", f"/api/v1/hosts{query}", json.dumps(body))
+            connection.request("POST", f"/api/v1/hosts{query}", json.dumps(body), self.HEADERS)
             answer = connection.getresponse()
         except ConnectionError:  # the tracker closes idle connections
             connection.close()
-            connection.request("POST", f"/api/v1/hosts{query}", json.dumps(body))
+            connection.request("POST", f"/api/v1/hosts{query}", json.dumps(body), self.HEADERS)
             answer = connection.getresponse()
         assert answer.status == 200, answer.read()
         return answer
