@@ -7,11 +7,12 @@ import shutil
 import subprocess
 import unittest
 
-from shoal_testing.processes import run, wait_until
+from shoal_testing.processes import PATIENCE, run, wait_until
 from shoal_testing.sshd import DISK, as_user
 from test_join import CONTENT, JoinCase
 
-MODULE = pathlib.Path(__file__).resolve().parents[3] / "packaging/python/shoal.py"
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+MODULE = ROOT / "packaging/python/shoal.py"
 SHARD = 3_000_001
 
 
@@ -255,7 +256,19 @@ class Traffic(AssignmentCase):
         self.assertLess(max(received for _, received in parts[1:]), 0.3 * size)
 
 
-class Watchers(AssignmentCase):
+class SeveralWriters(AssignmentCase):
+    def test_the_guides_pushes_gather_a_checkpoint(self):
+        hosts = self.fleet("gpu", "gpu", "gpu")
+        command = run([ROOT / "tests/docs/block.sh", "docs/tasks.md", "Gather a checkpoint on all hosts"], cwd=ROOT, check=True).stdout
+        shards = {f"rank-{host.name}": os.urandom(SHARD) for host in hosts}
+        for host in hosts:
+            (host.home / "out/step-100").mkdir(parents=True)
+            (host.home / f"out/step-100/rank-{host.name}").write_bytes(shards[f"rank-{host.name}"])
+        ranks = [self.enterContext(host.popen(as_user("env", "ALL_HOSTS=node[1-3]", "sh", "-c", command))) for host in hosts]
+        self.assertEqual([rank.wait(PATIENCE) for rank in ranks], [0, 0, 0])
+        for host in hosts:
+            self.assertEqual({path.name: path.read_bytes() for path in (host.home / "checkpoints/step-100").iterdir()}, shards)
+
     def test_a_second_watcher_is_refused_and_removes_nothing(self):
         (host,) = self.fleet("gpu")
         self.shoal("fleet", "join", "--hosts", "node1", "--follow", "llm/prod")
