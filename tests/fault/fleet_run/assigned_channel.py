@@ -70,7 +70,8 @@ class AssignedChannel:
         """Pins a host to the release that it runs."""
         machine = self._testbed.responding(name)
         skip_unless(machine in self._labels and self._wanted(machine) and not self._problem(machine))
-        self._follow(machine, f"{NAME}@{(machine.path(FOLDER) / 'current').readlink().name}")
+        release = (machine.path(FOLDER) / "current").readlink().parts[0]
+        self._follow(machine, f"{NAME}@{release}")
         self._pins.setdefault(machine, self._newest)
 
     @action
