@@ -124,7 +124,8 @@ void add_control_options(CLI::App& command, DaemonCommandOptions& options) {
 void add_mirror_options(CLI::App& command, DaemonCommandOptions& options) {
     const OptionGroup group(command, "Mirror");
     add_value(command, "--mirror-upstream", options.mirror_upstreams, "URL",
-              "Mirror this registry or model hub; repeatable. NAME=URL gives it another name than its "
+              "Mirror this registry, model hub or s3://BUCKET/PREFIX; repeatable. NAME=URL gives it another "
+              "name than its "
               "host's, and '*' stands for any registry that a local client names");
     add_endpoints(command, "--mirror-listen", options.mirror_listen,
                   "Address and port of the mirror; default: 127.0.0.1:9180");

@@ -198,10 +198,11 @@ daemon::ControlOptions control_options(const DaemonCommandOptions& options) {
 mirror::MirrorOptions mirror_options(const DaemonCommandOptions& options, const fs::path& state_dir) {
     mirror::MirrorOptions mirror;
     mirror.upstreams = mirror::parse_upstreams(options.mirror_upstreams);
-    if (mirror.upstreams.empty() && !options.mirror_listen.empty())
+    mirror.prefixes = mirror::parse_prefixes(options.mirror_upstreams);
+    if (!mirror.is_on() && !options.mirror_listen.empty())
         throw Error(ExitCode::kUsage, "--mirror-listen", "the mirror has no upstream",
                     "add --mirror-upstream URL");
-    if (mirror.upstreams.empty()) return mirror;
+    if (!mirror.is_on()) return mirror;
     check_once("--mirror-listen", options.mirror_listen);
     if (!options.mirror_listen.empty()) mirror.listen = usable_endpoints(options.mirror_listen);
     mirror.clients = options.mirror_clients;

@@ -166,6 +166,12 @@ void ControlServer::set_rules(const GateRules& rules) {
     rules_ = rules;
 }
 
+bool ControlServer::obeys_user_of(int socket) {
+    const auto user = client_user(socket);
+    const Lock lock(mutex_);
+    return user && is_obeyed(rules_, *user);
+}
+
 bool ControlServer::is_direct(const http::Request& request) {
     GateRules names;
     names.host_names = rules_for(request).host_names;

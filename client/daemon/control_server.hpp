@@ -58,6 +58,8 @@ class ControlServer {
     void set_rules(const GateRules& rules);
     /// Whether the request names this host and does not come from a web page.
     bool is_direct(const http::Request& request);
+    /// Whether the client of this accepted socket is a local user who controls the daemon.
+    bool obeys_user_of(int socket);
 
   private:
     void open_rpc_server(const ControlOptions& options);

@@ -126,7 +126,7 @@ class Daemon::Parts {
         : options_(with_derived_options(std::move(options))),
           reload_(std::move(reload)),
           fleet_state_(options_.fleet, options_.state_folder,
-                       options_.mirror.upstreams.empty() ? "" : options_.mirror.directory),
+                       options_.mirror.is_on() ? options_.mirror.directory : ""),
           store_(options_.state_folder, kLockPatience, [this] { fleet_state_.claim(); }),
           swarm_(client::open_swarm(options_.profile)),
           engine_(*swarm_, store_, options_.engine, system_seconds, local_week_time),
@@ -175,10 +175,11 @@ class Daemon::Parts {
 
   private:
     std::unique_ptr<mirror::Mirror> open_mirror() {
-        if (options_.mirror.upstreams.empty()) return nullptr;
+        if (!options_.mirror.is_on()) return nullptr;
         return std::make_unique<mirror::Mirror>(
             options_.mirror, *swarm_, std::bind_front(&LoopQueue::run, &loop_),
-            [this](const http::Request& request) { return control_.is_direct(request); });
+            [this](const http::Request& request) { return control_.is_direct(request); },
+            [this](int socket) { return control_.obeys_user_of(socket); });
     }
 
     std::vector<AuditItem> audit_items(const std::vector<TorrentNumber>& torrents, bool blobs) {

@@ -15,12 +15,16 @@ add_library(shoal_mirror STATIC
   cache/leases.cpp
   cache/mirror_options.cpp
   cache/piece_feed.cpp
+  cache/range_check.cpp
   cache/remote_blob.cpp
   cache/sent_prefixes.cpp
   cache/tracker_servers.cpp
   cache/verifier.cpp
   mirror.cpp
   preheat_jobs.cpp
+  s3/object_response.cpp
+  s3/store_request.cpp
+  s3/store_routes.cpp
   web/blob_response.cpp
   web/credentials.cpp
   web/exchange.cpp

@@ -11,24 +11,38 @@
 namespace shoal::mirror {
 namespace {
 
-http::ServerOptions server_options(const MirrorOptions& options) {
-    http::ServerOptions server;
-    server.listen = options.listen;
-    server.max_connections = 1024;
-    return server;
-}
-
 bool is_containerd_pull(const Exchange& client) {
     return client.status() == 200 && client.path.contains("/manifests/") && client.is_containerd();
 }
 
 }  // namespace
 
-Mirror::Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits)
+Mirror::Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits,
+               StoreRoutes::ObeysUserOf obeys_user_of)
     : context_{options, swarm},
       on_main_thread_(std::move(on_main_thread)),
       admits_(std::move(admits)),
-      server_(server_options(options), std::bind_front(&Mirror::accept, this)) {}
+      server_(server_options(), std::bind_front(&Mirror::accept, this)) {
+    if (!options.prefixes.empty())
+        store_.emplace(options, *context_.counters, std::bind_front(&Mirror::open, this),
+                       std::move(obeys_user_of));
+}
+
+http::ServerOptions Mirror::server_options() const {
+    http::ServerOptions server;
+    server.listen = context_.options.listen;
+    server.max_connections = 1024;
+    server.on_refusal = [this](const http::Request& request, http::Response& response) {
+        if (response.status != 413 || !store_ ||
+            !store_->serves(request.path, request.header("Authorization")))
+            return;
+        response.status = 405;
+        response.content_type = "application/xml";
+        response.body = s3_error_document("MethodNotAllowed",
+                                          "shoal mirror: the mirror is read-only: write to the store itself");
+    };
+    return server;
+}
 
 void Mirror::start() {
     cache_.load();
@@ -38,6 +52,8 @@ void Mirror::start() {
         log::info("mirror port", {{"address", address.to_string()}});
     if (context_.options.trackers.empty())
         log::warning("the mirror shares nothing, because there is no fleet file and no --mirror-tracker");
+    if (store_ && !context_.options.closed)
+        log::warning("the mirror caches and shares the objects of a store only in a closed fleet");
 }
 
 void Mirror::refuse_new_pulls() {
@@ -46,8 +62,7 @@ void Mirror::refuse_new_pulls() {
 }
 
 bool Mirror::is_busy() {
-    return requests_.thread_count() > 0 ||
-           std::chrono::steady_clock::now() < last_response_.load() + std::chrono::seconds(1);
+    return running_ > 0 || std::chrono::steady_clock::now() < last_response_.load() + std::chrono::seconds(1);
 }
 
 void Mirror::stop() {
@@ -72,24 +87,27 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
         response.body =
             "403: the mirror refuses web pages and unknown host names; use its IP address, or allow the name "
             "with --rpc-host-name\n";
-    } else if (requests_.thread_count() >= kMaxRequests) {
+    } else if (running_ >= kMaxRequests) {
         routes_.counters.add_failure({}, Cause::kOverloaded);
         response.status = 503;
         response.headers.emplace_back("Retry-After", "1");
         response.body = "503: the mirror has too many requests\n";
     } else {
-        response.take_over =
-            [this, client = std::make_shared<Exchange>(request, stopping_)](FileDescriptor socket) {
-                client->attach(std::move(socket));
-                try {
-                    start_task(requests_, "mirror request", [this, client] {
-                        serve(*client);
-                        last_response_ = std::chrono::steady_clock::now();
-                    });
-                } catch (const std::system_error& failure) {
-                    log::error("the mirror cannot start a thread", {{"why", failure.what()}});
-                }
-            };
+        response.take_over = [this, client = std::make_shared<Exchange>(request, stopping_),
+                              remote = request.remote](FileDescriptor socket) {
+            client->attach(std::move(socket));
+            try {
+                ++running_;
+                const std::shared_ptr<void> counted(nullptr, [this](void*) { --running_; });
+                start_task(requests_, "mirror request", [this, client, remote, counted] {
+                    serve(*client);
+                    last_response_ = std::chrono::steady_clock::now();
+                    if (auto idle = client->take_idle_socket()) server_.take_back(std::move(*idle), remote);
+                });
+            } catch (const std::system_error& failure) {
+                log::error("the mirror cannot start a thread", {{"why", failure.what()}});
+            }
+        };
     }
 }
 
@@ -125,22 +143,25 @@ void Mirror::report_failure(const Exchange& client, std::optional<Cause> cause, 
                "mirror request failed", {{"path", client.path}, {"why", why}});
 }
 
+BlobHandle Mirror::open(const RemoteBlob& remote, bool only_cached) {
+    BlobHandle handle;
+    const auto in_cache = [&] {
+        const TimePoint now = std::chrono::steady_clock::now();
+        if (!only_cached || cache_.has_complete(remote.id, now)) handle = cache_.open(remote, now);
+    };
+    if (remote.id.size > 0 && !on_main_thread_(in_cache)) throw HttpError(503, "the daemon is stopping");
+    return handle;
+}
+
 void Mirror::answer(Exchange& client) {
+    if (store_ && store_->serves(client.path, client.header("authorization"))) return store_->answer(client);
     const std::optional<BlobRequest> request = route(client, routes_);
     if (!request) return;
-    const RemoteBlob& remote = request->remote;
     BlobResponse response(client, *request, context_);
-    BlobHandle handle;
-    const auto open = [&] {
-        const TimePoint now = std::chrono::steady_clock::now();
-        if (!response.is_excerpt() || cache_.has_complete(remote.id, now)) handle = cache_.open(remote, now);
-    };
     if (!request->may_share)
         log::warning("a private blob is cached and shared only in a closed fleet",
-                     {{"source", remote.source}});
-    else if (remote.id.size > 0 && !on_main_thread_(open))
-        throw HttpError(503, "the daemon is stopping");
-    response.send(std::move(handle));
+                     {{"source", request->remote.source}});
+    response.send(request->may_share ? open(request->remote, response.is_excerpt()) : BlobHandle());
 }
 
 std::string Mirror::metrics() const {

@@ -7,14 +7,15 @@
 #include "client/mirror/allowed_clients.hpp"
 #include "client/mirror/cache/blob_cache.hpp"
 #include "client/mirror/preheat_jobs.hpp"
+#include "client/mirror/s3/store_routes.hpp"
 #include "client/mirror/web/exchange.hpp"
 #include "client/mirror/web/route_context.hpp"
 #include "common/http/server.hpp"
 
 namespace shoal::mirror {
 
-/// A pull-through mirror of container registries and model hubs (docs/mirror.md). Each request has its own
-/// thread. The public functions are for the daemon's main thread.
+/// A pull-through mirror of container registries, model hubs and an object store (docs/mirror.md). Each
+/// request has its own thread. The public functions are for the daemon's main thread.
 class Mirror final : public daemon::MirrorControl {
   public:
     /// Runs a function on the main thread and waits for it. Returns false if the daemon is stopping.
@@ -23,7 +24,8 @@ class Mirror final : public daemon::MirrorControl {
 
     /// Binds the port. Throws Error.
     /// @param options  outlive this object, like `swarm`
-    Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits);
+    Mirror(const MirrorOptions& options, client::Swarm& swarm, OnMainThread on_main_thread, Admits admits,
+           StoreRoutes::ObeysUserOf obeys_user_of);
     ~Mirror() override { stop(); }
 
     void start();
@@ -44,8 +46,11 @@ class Mirror final : public daemon::MirrorControl {
     daemon::PreheatProgress preheat(const std::string& id, const daemon::PreheatRequest& request) override;
 
   private:
+    [[nodiscard]] http::ServerOptions server_options() const;
     void accept(const http::Request& request, http::Response& response);
     void serve(Exchange& client);
+    /// Throws HttpError if the daemon is stopping.
+    BlobHandle open(const RemoteBlob& remote, bool only_cached);
     void answer(Exchange& client);
     void report_failure(const Exchange& client, std::optional<Cause> cause, const std::string& why);
 
@@ -56,12 +61,15 @@ class Mirror final : public daemon::MirrorControl {
     const AllowedClients clients_{context_.options.clients};
     PublicAnswers answers_{context_.options, context_.trackers};
     RouteContext routes_{context_.options, answers_};
+    std::optional<StoreRoutes> store_;
     PreheatJobs preheats_;
+    std::atomic<std::size_t> running_ = 0;  ///< requests
     std::atomic<TimePoint> last_response_{};
     std::atomic<std::int64_t> last_containerd_pull_ = 0;  ///< see MirrorView
     std::atomic<bool> refusing_pulls_ = false;
     std::atomic<bool> stopping_ = false;
-    ThreadPool requests_{ThreadPool::kUnlimited};
+    /// A thread keeps its connection to the object store.
+    ThreadPool requests_{ThreadPool::kUnlimited, nullptr, std::chrono::seconds(5)};
     http::Server server_;
 };
 

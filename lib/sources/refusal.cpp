@@ -106,6 +106,7 @@ std::chrono::seconds pause_of(const fetch::HttpHead& head) {
 Refused::Refused(const std::string& label, const std::string& no_key_advice, const fetch::HttpAnswer& answer)
     : Error(ExitCode::kFailed, label, "the server returned " + answer_text(answer),
             advice_for(answer, no_key_advice)),
+      response_(std::make_shared<const fetch::HttpAnswer>(answer)),
       answer_(answer_text(answer)),
       status_(answer.head.status),
       region_(named_region(answer)),

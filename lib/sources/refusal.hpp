@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <string>
 
 #include "common/base/error.hpp"
@@ -18,6 +19,7 @@ class Refused : public Error {
     /// "403 Forbidden (AccessDenied)", followed by the server's message if that says more.
     [[nodiscard]] const std::string& answer() const { return answer_; }
     [[nodiscard]] long status() const { return status_; }
+    [[nodiscard]] const fetch::HttpAnswer& response() const { return *response_; }
     /// Asking again would not help, but asking otherwise may.
     [[nodiscard]] bool is_final() const;
     /// Status 401 or 403.
@@ -28,6 +30,7 @@ class Refused : public Error {
     [[nodiscard]] std::chrono::seconds requested_pause() const { return requested_pause_; }
 
   private:
+    std::shared_ptr<const fetch::HttpAnswer> response_;
     std::string answer_;
     long status_;
     std::string region_;

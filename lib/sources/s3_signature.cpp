@@ -16,8 +16,6 @@
 namespace shoal::sources {
 namespace {
 
-using SignedHeaders = std::map<std::string, std::string>;  ///< by lower-case name
-
 std::string amz_date(std::int64_t now) {
     return fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(static_cast<std::time_t>(now)));
 }
@@ -40,7 +38,8 @@ std::string host_header(const UrlText& url) {
     return std::string(host);
 }
 
-/// @param target  the path and the query
+}  // namespace
+
 std::string signature_v4(const S3Store& store, const std::string& time, const std::string& method,
                          std::string_view target, const SignedHeaders& headers,
                          std::string_view payload_hash) {
@@ -55,8 +54,6 @@ std::string signature_v4(const S3Store& store, const std::string& time, const st
     return hex(
         hmac_sha256(key, fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", time, scope, sha256_hex(request))));
 }
-
-}  // namespace
 
 void sign_request(fetch::HttpRequest& request, const S3Store& store, std::int64_t now) {
     const UrlText url = split_url(request.url).value();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "common/fetch/http_request.hpp"
@@ -11,6 +12,15 @@
 /// from object_url(), and its query must be escaped and sorted, with lower-case names. Times are in seconds
 /// since 1970.
 namespace shoal::sources {
+
+using SignedHeaders = std::map<std::string, std::string>;  ///< by lower-case name
+
+/// Returns the signature in hex.
+/// @param time    as in x-amz-date
+/// @param target  the path and the query
+std::string signature_v4(const S3Store& store, const std::string& time, const std::string& method,
+                         std::string_view target, const SignedHeaders& headers,
+                         std::string_view payload_hash);
 
 /// Signs the URL and the headers, whose names must be distinct, in an Authorization header. It also turns
 /// redirects off, because libcurl would send the session token to any server.

@@ -59,10 +59,6 @@ bool has_credentials(const GateRules& rules, std::string_view authorization) {
     return given && same_secret(*given, rules.credentials);
 }
 
-bool is_obeyed(const GateRules& rules, const LocalUser& user) {
-    return user.id == rules.owner || user.id == 0 || (rules.group && user.is_member(*rules.group));
-}
-
 GateVerdict judge_sender(const GateRules& rules, const GateRequest& request) {
     const bool has_secret = rules.has_secret();
     if (!rules.local_socket) {
@@ -85,6 +81,10 @@ GateVerdict judge_sender(const GateRules& rules, const GateRequest& request) {
 }
 
 }  // namespace
+
+bool is_obeyed(const GateRules& rules, const LocalUser& user) {
+    return user.id == rules.owner || user.id == 0 || (rules.group && user.is_member(*rules.group));
+}
 
 GateVerdict judge_rpc(const GateRules& rules, const GateRequest& request) {
     GateVerdict verdict = judge_sender(rules, request);

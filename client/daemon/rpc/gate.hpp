@@ -44,6 +44,8 @@ struct GateVerdict {
     bool may_wait = false;
 };
 
+bool is_obeyed(const GateRules& rules, const LocalUser& user);
+
 /// A request for the RPC path. 401 without the credentials, 403 from a web page or another user, 409 without
 /// the session id (which the caller then puts into the answer's headers), 421 under a host name that is not
 /// ours (DNS rebinding), 405 for anything but POST.

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "client/mirror/cache/range_check.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
@@ -37,7 +38,10 @@ bool read_record(BlobDirectory& directory) {
         record.at("closed").get_to(directory.closed);
         record.at("stamp").get_to(directory.stamp);
         directory.last_used = file->modified_ns;
-        return record.at("format") == kRecordFormat && is_digest(directory.id.digest) &&
+        return record.at("format") == kRecordFormat &&
+               (directory.id.is_segment() ? directory.read_checksums().size() ==
+                                                directory.id.pieces() * client::PieceChecksums::kSize
+                                          : is_digest(directory.id.digest)) &&
                directory.stamp == directory.current_stamp();
     } catch (const std::exception& failure) {
         log::warning("discarding a cached blob", {{"path", path.string()}, {"why", failure.what()}});
@@ -109,6 +113,14 @@ std::string BlobDirectory::read_checksums() const {
 std::string BlobDirectory::find_damage(const std::stop_token& stop) const {
     const std::string content = path / id.file_name();
     const FileDescriptor file = open();
+    if (id.is_segment()) {
+        client::PieceChecksums checksums(id.pieces(), read_checksums());
+        std::string bytes;
+        for (std::uint32_t piece = 0; piece < id.pieces() && !stop.stop_requested(); ++piece)
+            if (!read_intact_piece(file.get(), id, piece, checksums, bytes))
+                return content + " does not match its checksums";
+        return {};
+    }
     sources::FileDigester digester(kind_of(id.digest), id.size);
     std::vector<char> buffer(1 << 20);
     for (ssize_t count = 1; count > 0 && !stop.stop_requested();) {

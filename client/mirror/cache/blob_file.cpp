@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "common/base/digest.hpp"
+#include "client/mirror/cache/range_check.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/text/hex.hpp"
@@ -26,7 +26,7 @@ BlobFile::BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& se
 void BlobFile::set_stored(std::uint32_t piece) {
     const Lock lock(mutex_);
     stored_.at(piece) = true;
-    if (piece == first_missing_) changed_.notify_all();
+    if (piece == first_missing_ || !requests_.empty()) changed_.notify_all();
     while (first_missing_ < stored_.size() && stored_[first_missing_]) ++first_missing_;
 }
 
@@ -40,20 +40,37 @@ std::uint32_t BlobFile::first_missing() const {
     return first_missing_;
 }
 
-bool BlobFile::is_intact(std::uint32_t piece, client::PieceChecksums& checksums, std::string& buffer) const {
-    buffer.resize(id_.offset_of(piece + 1) - id_.offset_of(piece));
-    if (::pread(file_.get(), buffer.data(), buffer.size(), static_cast<off_t>(id_.offset_of(piece))) !=
-        std::ssize(buffer))
-        return false;
-    const auto sha1 = shoal::sha1(buffer);
-    return checksums.accept(piece, std::string(sha1.begin(), sha1.end()));
+std::shared_ptr<void> BlobFile::request(std::uint32_t first, std::uint32_t end) {
+    Lock lock(mutex_);
+    const auto entry = requests_.emplace(first, end);
+    lock.unlock();
+    return {nullptr, [this, entry](void*) {
+                const Lock again(mutex_);
+                requests_.erase(entry);
+            }};
+}
+
+std::optional<std::uint32_t> BlobFile::next_requested(const std::set<std::uint32_t>& arrived) const {
+    const Lock lock(mutex_);
+    for (const auto& [first, end] : requests_)
+        for (std::uint32_t piece = std::max(first, first_missing_); piece < end; ++piece)
+            if (!stored_[piece] && !arrived.contains(piece)) return piece;
+    return std::nullopt;
+}
+
+std::optional<bool> BlobFile::await_piece(std::uint32_t piece,
+                                          std::chrono::steady_clock::time_point deadline) {
+    Lock lock(mutex_);
+    while (!stored_.at(piece) && !abandoned_ && progress_.state == State::kHashing)
+        if (!changed_.wait_until(lock, deadline)) return std::nullopt;
+    return bool{stored_[piece]};
 }
 
 void BlobFile::check_pieces(client::PieceChecksums& checksums) {
     std::string bytes;
     for (std::uint32_t piece = 0; piece < id_.pieces(); ++piece) {
         if (progress().state != State::kHashing) return;
-        if (is_intact(piece, checksums, bytes)) set_stored(piece);
+        if (read_intact_piece(file_.get(), id_, piece, checksums, bytes)) set_stored(piece);
     }
     damaged_ = first_missing() < id_.pieces();
 }
@@ -71,8 +88,9 @@ BlobFile::State BlobFile::hash_all() {
     while (verifier_.position() < id_.size) {
         const std::size_t count = std::min<std::uint64_t>(await_bytes(), buffer.size());
         if (count == 0) return State::kAbandoned;
-        const ssize_t got =
-            ::pread(file_.get(), buffer.data(), count, static_cast<off_t>(verifier_.position()));
+        const ssize_t got = id_.is_segment() ? static_cast<ssize_t>(count)
+                                             : ::pread(file_.get(), buffer.data(), count,
+                                                       static_cast<off_t>(verifier_.position()));
         if (got <= 0) throw file_error(id_.file_name(), got < 0 ? errno : ENODATA);
         if (!is_unchanged())
             throw Error(ExitCode::kMismatch, id_.file_name(), "was changed by another program");

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "client/mirror/cache/verifier.hpp"
@@ -37,10 +39,17 @@ class BlobFile {
     /// The number of pieces if none is missing.
     [[nodiscard]] std::uint32_t first_missing() const;
 
+    /// A response needs the pieces from `first` up to `end`, in any state of the hashing, for as long as the
+    /// result exists. This file must outlive it.
+    [[nodiscard]] std::shared_ptr<void> request(std::uint32_t first, std::uint32_t end);
+    /// The lowest piece that is requested, missing, and not among `arrived`.
+    [[nodiscard]] std::optional<std::uint32_t> next_requested(
+        const std::set<std::uint32_t>& arrived = {}) const;
+    /// Returns nothing at the deadline, and false if the piece will not come.
+    std::optional<bool> await_piece(std::uint32_t piece, std::chrono::steady_clock::time_point deadline);
+
     /// For a file that was complete: counts each piece as stored unless it differs from its checksum.
     void check_pieces(client::PieceChecksums& checksums);
-    /// Reads one piece into `buffer`, and returns whether it has its checksum.
-    bool is_intact(std::uint32_t piece, client::PieceChecksums& checksums, std::string& buffer) const;
     /// Whether check_pieces() has ended, and has found such a piece.
     [[nodiscard]] bool is_damaged() const { return damaged_; }
 
@@ -71,6 +80,7 @@ class BlobFile {
     Condition changed_;
     std::vector<bool> stored_ SHOAL_GUARDED_BY(mutex_);
     std::uint32_t first_missing_ SHOAL_GUARDED_BY(mutex_);
+    std::multiset<std::pair<std::uint32_t, std::uint32_t>> requests_ SHOAL_GUARDED_BY(mutex_);
     Progress progress_ SHOAL_GUARDED_BY(mutex_);
     bool abandoned_ SHOAL_GUARDED_BY(mutex_) = false;
 };

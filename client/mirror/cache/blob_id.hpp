@@ -16,6 +16,9 @@ inline bool is_digest(std::string_view text) {
     return kind_of(text) != sources::FileDigest::Kind::kNone;
 }
 
+/// Begins the name of a segment of an object. A hash of its location and version follows, not of its content.
+inline constexpr std::string_view kSegmentPrefix = "segment:";
+
 struct BlobId {
     std::string digest;
     std::uint64_t size = 0;
@@ -23,6 +26,8 @@ struct BlobId {
     std::string scope{};
 
     bool operator==(const BlobId&) const = default;
+    /// Only the checksums of its pieces protect a segment, so it is shared only in a closed fleet.
+    [[nodiscard]] bool is_segment() const { return digest.starts_with(kSegmentPrefix); }
     /// Identifies it in the cache.
     [[nodiscard]] std::string key() const { return scope.empty() ? digest : digest + ' ' + scope; }
     [[nodiscard]] std::string file_name() const;

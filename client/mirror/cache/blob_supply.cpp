@@ -49,14 +49,17 @@ void BlobSupply::work(TimePoint now) {
     if (!checked_ || file_->first_missing() == remote_.id.pieces()) return;
     for (PieceFeed::Piece& piece : feed_->take())
         context_.swarm.add_piece(transfer_.id(), piece.index, std::move(piece.bytes));
-    if (feed_->take_restart()) set_fetching(false);
-    if (lease_.empty()) return remote_.send ? set_fetching(true) : file_->abandon();
+    if (feed_->take_restart()) {
+        set_fetching(false);
+        next_decision_ = {};
+    }
+    if (lease_.empty()) return remote_.file ? set_fetching(true) : file_->abandon();
     prefer_next_pieces();
     if (context_.leases.answer(second_lease_) == LeaseAnswer::kGranted) set_fetching(true);
     if (now < next_decision_ && context_.leases.answer(lease_) == facts_.lease) return;
     next_decision_ = now + std::chrono::milliseconds(400);
     update_facts(now);
-    if (!remote_.send) {
+    if (!remote_.file) {
         constexpr std::chrono::seconds kRepairTimeout{15};
         return facts_.idle < kRepairTimeout ? transfer_.ask_for_peers(facts_.idle, true) : file_->abandon();
     }
@@ -84,7 +87,8 @@ void BlobSupply::prefer_next_pieces() {
     constexpr std::uint32_t kWindow = 32;
     // A new blob arrives in order anyway, and its holder would have to reject requests for the same pieces.
     if (preferred_ > 0 && facts_.lease != LeaseAnswer::kNone) return;
-    const std::uint32_t next = file_->first_missing();
+    const std::uint32_t next = file_->next_requested().value_or(file_->first_missing());
+    if (next < std::exchange(preferred_from_, next)) preferred_ = 0;
     const std::uint32_t end = std::min(remote_.id.pieces(), next + std::min(kWindow, 2 + 2 * next));
     context_.swarm.prefer_pieces(transfer_.id(), std::max(next, std::exchange(preferred_, end)), end);
 }

@@ -13,7 +13,7 @@ namespace shoal::mirror {
 /// main thread.
 class BlobSupply {
   public:
-    /// @param remote  without `send`, only peers supply the blob
+    /// @param remote  without `file`, only peers supply the blob
     /// @param lease  the key of the lease; empty if the blob is not shared
     BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
                const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now);
@@ -49,6 +49,7 @@ class BlobSupply {
     bool announced_ = false;
     std::stop_source fetching_{std::nostopstate};
     bool checked_ = false;
+    std::uint32_t preferred_from_ = 0;
     std::uint32_t preferred_ = 0;
     std::uint64_t received_ = 0;
     TimePoint last_progress_;

@@ -49,14 +49,15 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
     constexpr std::chrono::minutes kVerifiedFor{10};
     directory_.mark_used();
     if (supply_) supply_->set_remote(remote);
-    if (!file_ && verified_at_ && now - *verified_at_ < kVerifiedFor &&
-        context_.sent.of(directory_.id).empty() && !reader_found_damage_->exchange(false)) {
+    const bool is_verified =
+        directory_.id.is_segment() ? is_complete() : verified_at_ && now - *verified_at_ < kVerifiedFor;
+    if (!file_ && is_verified && context_.sent.of(directory_.id).empty() &&
+        !reader_found_damage_->exchange(false)) {
         const auto file = std::make_shared<BlobFile>(directory_.id, directory_.open(),
                                                      BlobFile::Start::kVerified, context_.sent);
         return {file, pin_, true,
-                [file, checksums = checksums_, found = reader_found_damage_,
-                 buffer = std::string()](std::uint32_t piece) mutable {
-                    const bool is_intact = file->is_intact(piece, *checksums, buffer);
+                [file, check = check_, found = reader_found_damage_](std::uint64_t begin, std::uint64_t end) {
+                    const bool is_intact = check->is_intact(file->descriptor(), begin, end);
                     if (!is_intact) *found = true;
                     return is_intact;
                 }};

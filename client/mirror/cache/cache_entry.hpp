@@ -8,6 +8,7 @@
 
 #include "client/mirror/cache/blob_directory.hpp"
 #include "client/mirror/cache/blob_supply.hpp"
+#include "client/mirror/cache/range_check.hpp"
 
 namespace shoal::mirror {
 
@@ -16,8 +17,9 @@ struct BlobHandle {
     std::shared_ptr<BlobFile> file;  ///< null if the blob is not cached
     std::shared_ptr<void> pin;       ///< prevents the eviction of the blob
     bool hit = false;                ///< the blob was complete before the request
-    /// If it is set, the blob is not being verified, and each piece must pass this before it is sent.
-    std::function<bool(std::uint32_t piece)> check_piece{};
+    /// If it is set, the blob is not being verified, and each range must pass this before it is sent. The
+    /// range is within one piece.
+    std::function<bool(std::uint64_t begin, std::uint64_t end)> check{};
 };
 
 /// One blob in the cache and in the session. For the main thread; the functions throw Error.
@@ -72,6 +74,7 @@ class CacheEntry {
     RemoteBlob remote_;  ///< of the last request, while `file_` is set
     const std::shared_ptr<client::PieceChecksums> checksums_ = std::make_shared<client::PieceChecksums>(
         directory_.id.pieces(), is_complete() ? directory_.read_checksums() : "");
+    const std::shared_ptr<RangeCheck> check_ = std::make_shared<RangeCheck>(directory_.id, checksums_);
     std::optional<TimePoint> verified_at_;
     std::shared_ptr<std::atomic<bool>> reader_found_damage_ = std::make_shared<std::atomic<bool>>(false);
     const std::shared_ptr<void> pin_ = std::make_shared<char>();

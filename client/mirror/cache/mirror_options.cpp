@@ -21,7 +21,8 @@ Upstream parse_upstream(const std::string& value) {
     if (text.ends_with("/v2") && !text.contains("/v2/")) text.remove_suffix(3);
     const auto url = parse_url(text);
     if (!url || !fetch::is_http(text) || text.find_first_of("?#") != std::string_view::npos)
-        throw refusal("this is not the URL of a server", "use the form https://HOST or NAME=https://HOST");
+        throw refusal("this is not the URL of a server",
+                      "use the form https://HOST, NAME=https://HOST or s3://BUCKET/PREFIX");
     if (url->has_credentials)
         throw refusal("the URL contains credentials",
                       "remove them; the mirror passes on those of each client");
@@ -51,6 +52,7 @@ RegistryRoot registry_root(const std::string& url) {
 std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values) {
     std::vector<Upstream> upstreams;
     for (const std::string& value : values) {
+        if (value.starts_with("s3://")) continue;
         Upstream upstream = parse_upstream(value);
         if (find_upstream(upstreams, upstream.name) != nullptr)
             throw Error(ExitCode::kUsage, "--mirror-upstream", "two upstreams are called " + upstream.name,
@@ -58,6 +60,16 @@ std::vector<Upstream> parse_upstreams(const std::vector<std::string>& values) {
         upstreams.push_back(std::move(upstream));
     }
     return upstreams;
+}
+
+std::vector<sources::S3Object> parse_prefixes(const std::vector<std::string>& values) {
+    std::vector<sources::S3Object> prefixes;
+    for (const std::string& value : values) {
+        if (!value.starts_with("s3://")) continue;
+        std::string& key = prefixes.emplace_back(sources::parse_s3_prefix(value + '/')).key;
+        while (key.ends_with('/')) key.pop_back();
+    }
+    return prefixes;
 }
 
 const Upstream* find_upstream(const std::vector<Upstream>& upstreams, std::string_view name) {

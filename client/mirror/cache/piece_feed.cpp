@@ -12,12 +12,19 @@ bool PieceFeed::is_missing(std::uint32_t piece) {
     return piece < id_.pieces() && !unwritten_.contains(piece) && !file_->is_stored(piece);
 }
 
+std::optional<std::uint32_t> PieceFeed::next_requested() {
+    const Lock lock(mutex_);
+    return file_->next_requested(unwritten_);
+}
+
 void PieceFeed::fetch(const RemoteBlob& remote, const sources::Stopped& stopped) {
     try {
-        for (std::uint32_t first = 0, end = 0; first < id_.pieces() && !stopped(); first = ++end) {
-            while (is_missing(end)) ++end;
-            fetch_range(remote, first, end, stopped);
-        }
+        for (const std::uint32_t start : {next_requested().value_or(0), 0U})
+            for (std::uint32_t first = start, end = start; first < id_.pieces() && !stopped();
+                 first = ++end) {
+                while (is_missing(end)) ++end;
+                fetch_range(remote, first, end, stopped);
+            }
     } catch (const std::exception& failure) {
         if (stopped()) return;
         log::warning("cannot download a blob from the upstream",
@@ -54,6 +61,10 @@ void PieceFeed::push(Piece piece, const sources::Stopped& stopped) {
     duplicates_in_a_row_ = file_->is_stored(piece.index) ? duplicates_in_a_row_ + 1 : 0;
     if (duplicates_in_a_row_ == kMaxDuplicates) restart_ = true;
     if (duplicates_in_a_row_ > 0 || !unwritten_.insert(piece.index).second) return;
+    // A new request to the upstream wastes what is on its way, so it must save more than that.
+    constexpr std::uint64_t kMaxDetour = 16 << 20;
+    if (const auto next = file_->next_requested(unwritten_))
+        if (*next < piece.index || (*next - piece.index) * id_.piece_size() > kMaxDetour) restart_ = true;
     ready_.push_back(std::move(piece));
     wake_->signal();
     while (unwritten_.size() * id_.piece_size() >= kMaxUnwrittenBytes && !stopped())

@@ -30,12 +30,13 @@ class PieceFeed {
     std::vector<Piece> take();
     /// The session has written or rejected a piece, from this feed or from a peer.
     void on_hashed(std::uint32_t piece, bool accepted);
-    /// Returns whether fetch() should start again: one of its pieces was rejected, or peers have overtaken
-    /// it.
+    /// Returns whether fetch() should start again: one of its pieces was rejected, peers have overtaken
+    /// it, or a response waits elsewhere.
     bool take_restart() { return restart_.exchange(false); }
     [[nodiscard]] std::uint64_t received() const { return received_; }
 
   private:
+    [[nodiscard]] std::optional<std::uint32_t> next_requested();
     [[nodiscard]] bool is_missing(std::uint32_t piece);
     void fetch_range(const RemoteBlob& remote, std::uint32_t first, std::uint32_t end,
                      const sources::Stopped& stopped);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -25,7 +26,7 @@ class Verifier {
 
     BlobId blob_;
     SentPrefixes& sent_;
-    sources::FileDigester digester_;
+    std::optional<sources::FileDigester> digester_;  ///< a segment has none, and its bytes are only counted
     std::uint64_t position_ = 0;
     Prefix recorded_;
     std::set<Prefix> earlier_;                       ///< those that end after the position

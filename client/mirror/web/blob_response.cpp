@@ -132,9 +132,10 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
         due = Clock::now() + kKeepAlive;
     }
     if (progress.state == State::kMismatch) return progress.state;
-    for (std::uint32_t piece = 0; handle.check_piece && id_.offset_of(piece) < range_.end; ++piece) {
-        if (id_.offset_of(piece + 1) <= position_) continue;
-        if (!handle.check_piece(piece)) return State::kAbandoned;
+    for (auto piece = static_cast<std::uint32_t>(position_ / id_.piece_size());
+         handle.check && id_.offset_of(piece) < range_.end; ++piece) {
+        if (!handle.check(position_, std::min(id_.offset_of(piece + 1), range_.end)))
+            return State::kAbandoned;
         send_cached(handle, std::min(id_.offset_of(piece + 1), last));
     }
     send_cached(handle, std::min(progress.hashed, last));

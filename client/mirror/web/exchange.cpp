@@ -28,17 +28,32 @@ std::string field_of(std::string_view query, std::string_view name) {
 
 }  // namespace
 
+std::string s3_error_document(std::string_view code, std::string_view message) {
+    std::string text;
+    for (const char c : printable(message))
+        text += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : std::string(1, c);
+    return fmt::format(
+        R"(<?xml version="1.0" encoding="UTF-8"?><Error><Code>{}</Code><Message>{}</Message></Error>)", code,
+        text);
+}
+
 Exchange::Exchange(const http::Request& request, const std::atomic<bool>& stopping)
     : method(request.method),
       path(request.path),
       query(request.query),
       body(request.body),
       address(request.remote.address),
-      stopping_(stopping) {
+      stopping_(stopping),
+      keeps_alive_(request.version == 11 && !lower_case(request.header("connection")).contains("close")) {
     for (const http::Header& line : request.headers) {
         std::string& value = headers_[lower_case(line.name)];
         value.append(value.empty() ? "" : ", ").append(line.value);
     }
+}
+
+std::optional<FileDescriptor> Exchange::take_idle_socket() {
+    if (!keeps_alive_ || !has_begun() || unsent_ != 0) return std::nullopt;
+    return std::move(socket_);
 }
 
 std::string Exchange::header(const std::string& name) const {
@@ -73,39 +88,50 @@ std::size_t Exchange::written(ssize_t result) const {
 }
 
 void Exchange::send(std::string_view bytes) {
+    const std::size_t size = bytes.size();
     while (!bytes.empty())
         bytes.remove_prefix(written(::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL)));
+    unsent_ -= size;
 }
 
 void Exchange::send_file(int file, std::uint64_t begin, std::uint64_t end) {
+    const std::uint64_t size = end - begin;
     while (begin < end) {
         auto offset = static_cast<off_t>(begin);
         begin += written(::sendfile(socket_.get(), file, &offset, end - begin));
     }
+    unsent_ -= size;
 }
 
-void Exchange::send_head(long status, std::optional<std::uint64_t> length) {
+void Exchange::send_head(long status, std::optional<std::uint64_t> length, std::string_view start) {
+    const bool has_body = method != "HEAD" && status != 304;
+    keeps_alive_ = keeps_alive_ && (length || !has_body);
     http::Response response;
     response.status = static_cast<int>(status);
     response.content_type.clear();
     if (status != 401) response_headers.erase("www-authenticate");
     for (const auto& [name, value] : response_headers) response.headers.emplace_back(name, printable(value));
     std::string head;
-    http::write_response_head(response, length, 11, false, http::http_date(time_of_day()), head);
+    http::write_response_head(response, length, 11, keeps_alive_, http::http_date(time_of_day()), head);
     if (const std::size_t phrase = std::string_view("HTTP/1.1 502 ").size(); !reason_.empty())
         head.replace(phrase, head.find('\r') - phrase, printable(reason_));
     status_ = status;
-    send(head);
+    unsent_ = head.size() + (has_body ? length.value_or(0) : 0);
+    send(has_body ? head.append(start) : head);
 }
 
 void Exchange::respond(long status, std::string_view content) {
-    send_head(status, content.size());
-    if (method != "HEAD") send(content);
+    send_head(status, content.size(), content);
 }
 
 void Exchange::refuse(long status, const std::string& message) {
     using nlohmann::json;
     const std::string text = "shoal mirror: " + message;
+    if (!s3_error.empty()) {
+        response_headers = {{"content-type", "application/xml"}};
+        reason_ = text;  // it is all that a client shows of a HEAD
+        return respond(status, s3_error_document(s3_error, text));
+    }
     response_headers["content-type"] = "application/json";
     response_headers["x-error-message"] = text;
     // containerd reports its first host's failure, and of a HEAD only the status line.

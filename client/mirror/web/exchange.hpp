@@ -15,12 +15,18 @@ namespace shoal::mirror {
 
 using Headers = std::map<std::string, std::string>;  ///< by lower-case name
 
-/// One request of a client and its response, on a thread that may block. The connection is closed afterwards.
+/// The body of an error response of S3.
+std::string s3_error_document(std::string_view code, std::string_view message);
+
+/// One request of a client and its response, on a thread that may block.
 /// The sending functions throw Disconnected.
 class Exchange {
   public:
     Exchange(const http::Request& request, const std::atomic<bool>& stopping);
     void attach(FileDescriptor socket) { socket_ = std::move(socket); }
+    [[nodiscard]] int socket() const { return socket_.get(); }
+    /// Returns the socket if the response is complete, and the client may send another request.
+    std::optional<FileDescriptor> take_idle_socket();
 
     const std::string method;
     const std::string path;  ///< still escaped, like the query
@@ -29,6 +35,7 @@ class Exchange {
     const IpAddress address;  ///< of the client
     /// Repeated headers are joined by commas. Returns an empty string for a missing one.
     [[nodiscard]] std::string header(const std::string& name) const;
+    [[nodiscard]] const Headers& headers() const { return headers_; }
     /// Returns the decoded value, or an empty string.
     [[nodiscard]] std::string parameter(std::string_view name) const;
     /// The same for a form in the body.
@@ -43,6 +50,8 @@ class Exchange {
 
     /// The label under which a failure is counted.
     std::string upstream;
+    /// If it is set, refuse() sends an error of S3 with this code.
+    std::string s3_error;
     /// Sent with any response, except that WWW-Authenticate needs the status 401.
     Headers response_headers;
     [[nodiscard]] bool has_begun() const { return status_ != 0; }
@@ -52,12 +61,13 @@ class Exchange {
     [[nodiscard]] std::function<bool()> stopped() const {
         return [this] { return is_disconnected(); };
     }
-    void send_head(long status, std::optional<std::uint64_t> length);
+    /// @param start  of the body, which goes into the same packet
+    void send_head(long status, std::optional<std::uint64_t> length, std::string_view start = {});
     void send(std::string_view bytes);
     void send_file(int file, std::uint64_t begin, std::uint64_t end);
     /// Sends a whole response.
     void respond(long status, std::string_view content);
-    /// Sends an error in a form that both kinds of client show.
+    /// Sends an error in a form that the client shows.
     void refuse(long status, const std::string& message);
 
   private:
@@ -67,6 +77,8 @@ class Exchange {
     Headers headers_;
     const std::atomic<bool>& stopping_;
     FileDescriptor socket_;
+    bool keeps_alive_;
+    std::uint64_t unsent_ = 0;  ///< of the body
     long status_ = 0;
     std::string reason_;  ///< replaces the usual phrase after the status
 };

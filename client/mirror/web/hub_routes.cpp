@@ -157,7 +157,8 @@ std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context,
         percent_decoded(fmt::format("{}/{}/{}", upstream.name, name, file)).value_or("");
     const bool is_public = reply.stale || (reply.anonymous && blob_of(reply.anonymous->head) == blob);
     return BlobRequest{
-        .remote = {*blob, source, context.http.downloader(access, url_at(commit)), repository.url()},
+        .remote = {*blob, source, file_behind(source, context.http.downloader(access, url_at(commit))),
+                   repository.url()},
         .may_share = context.options.closed || is_public,
         .upstream_failed = reply.stale};
 }

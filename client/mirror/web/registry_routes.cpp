@@ -140,14 +140,15 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
     if (client.is_ollama())
         client.response_headers["location"] = fmt::format("{}/v2/{}/{}/blobs/{}", client.origin(),
                                                           access.upstream.name, access.repository, digest);
+    const std::string source = fmt::format("{}/{}", access.upstream.name, access.repository);
     if (client.method == "HEAD")
         client.send_head(200, head.length);
     else if (!head.length)
         pass_through(client, context.http, access, url);
     else
         return BlobRequest{.remote = {{digest, *head.length, scope},
-                                      fmt::format("{}/{}", access.upstream.name, access.repository),
-                                      context.http.downloader(access, url),
+                                      source,
+                                      file_behind(source, context.http.downloader(access, url)),
                                       repository.url()},
                            .may_share = context.options.closed || is_public,
                            .client_verifies = true,

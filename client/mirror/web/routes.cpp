@@ -9,18 +9,13 @@
 #include "common/text/text.hpp"
 
 namespace shoal::mirror {
-namespace {
 
-/// A path that libcurl or the upstream reads differently could reach something else than the route has
-/// checked.
 bool is_plain_path(const std::string& path) {
     const std::string decoded = percent_decoded(path).value_or("");
     const auto is_dots = [](std::string_view part) { return part == "." || part == ".."; };
     return path.starts_with('/') && !decoded.empty() && path.find_first_of("#\\") == std::string::npos &&
            std::ranges::none_of(split_at(decoded, '/'), is_dots);
 }
-
-}  // namespace
 
 std::optional<BlobRequest> route(Exchange& client, RouteContext& context) {
     if (!is_plain_path(client.path)) throw HttpError(400, "the path is not valid");

@@ -22,6 +22,10 @@ std::optional<BlobRequest> route_hub(Exchange& client, RouteContext& context);
 void serve_manifest(Exchange& client, RouteContext& context, Repository& repository,
                     const std::string& reference);
 
+/// A path that libcurl or the upstream reads differently could reach something else than the route has
+/// checked.
+bool is_plain_path(const std::string& path);
+
 /// Returns the client's request for this URL, with its body and the headers that select a representation.
 UpstreamRequest forwarded(const Exchange& client, std::string url);
 /// Sends an upstream's answer to the client, with only the headers that cannot lead it past the mirror.

@@ -59,6 +59,14 @@ void Connection<Stream>::start() {
 }
 
 template <class Stream>
+void Connection<Stream>::resume() {
+    keep_alive_ = true;
+    receiving_ = false;
+    set_deadline(worker_.now() + worker_.shared().options.idle_timeout);
+    read();
+}
+
+template <class Stream>
 void Connection<Stream>::read() {
     const auto space = buffers_->input.prepare(kReadSize);
     if (!tried_) {

@@ -66,6 +66,8 @@ class Connection final : public ConnectionBase, public std::enable_shared_from_t
     ~Connection() override;
 
     void start();
+    /// Instead of start(), for a connection that is between two requests.
+    void resume();
     void drain() override;
     void abort() override { stream_.close(); }
 

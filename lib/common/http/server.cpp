@@ -57,6 +57,10 @@ void Server::start() {
     for (const auto& worker : impl_->workers) worker->start();
 }
 
+void Server::take_back(FileDescriptor socket, const Endpoint& remote) {
+    impl_->workers.front()->take_back(std::move(socket), remote);
+}
+
 void Server::reload_tls() {
     const auto& files = impl_->shared.options.tls;
     if (!files) return;

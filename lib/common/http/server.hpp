@@ -78,6 +78,8 @@ class Server {
     /// What was bound, with real port numbers, in the order of `listen`. Connections queue from now on.
     [[nodiscard]] const std::vector<Endpoint>& addresses() const;
     void start();
+    /// Waits for the next request on a socket of Response::take_over. From any thread.
+    void take_back(FileDescriptor socket, const Endpoint& remote);
     /// Reads the TLS files again, for connections from now on. Throws Error and goes on with what it had.
     void reload_tls();
     /// Of what new connections get now; nothing without TLS. From any thread.

@@ -45,6 +45,13 @@ void Worker::stop() {
     boost::asio::post(context_, [this] { drain(); });
 }
 
+void Worker::take_back(FileDescriptor socket, const Endpoint& remote) {
+    boost::asio::post(context_, [this, socket = std::move(socket), remote]() mutable {
+        if (!draining_)
+            std::make_shared<Connection<PlainStream>>(*this, remote, context_, socket.release())->resume();
+    });
+}
+
 void Worker::join() {
     if (thread_.joinable()) thread_.join();
 }

@@ -44,6 +44,7 @@ class Worker {
     void start();
     void stop();  ///< asks; from any thread
     void join();
+    void take_back(FileDescriptor socket, const Endpoint& remote);  ///< from any thread
 
     [[nodiscard]] Shared& shared() { return shared_; }
     [[nodiscard]] std::chrono::steady_clock::time_point now() const { return now_; }

@@ -49,6 +49,7 @@ void ThreadPool::run() noexcept {
     while (true) {
         ++idle_;
         while (jobs_.empty() && !joining_ && max_threads_ != kUnlimited) added_.wait(lock);
+        if (jobs_.empty() && !joining_ && linger_.count() > 0) added_.wait_for(lock, linger_);
         --idle_;
         if (jobs_.empty()) break;
         {

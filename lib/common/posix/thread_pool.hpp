@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -14,12 +15,13 @@ namespace shoal {
 /// Threads that start on demand and take jobs from a queue in order. Any thread may call it.
 class ThreadPool {
   public:
-    /// No job waits for another one, and a thread ends as soon as the queue is empty.
+    /// No job waits for another one, and a thread ends when the queue is empty.
     static constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
 
     /// @param name  for name_this_thread(); without one, a thread keeps the name of the one that started it
-    explicit ThreadPool(std::size_t max_threads, const char* name = nullptr)
-        : max_threads_(max_threads), name_(name) {}
+    /// @param linger  with kUnlimited: how long a thread waits for another job
+    explicit ThreadPool(std::size_t max_threads, const char* name = nullptr, std::chrono::seconds linger = {})
+        : max_threads_(max_threads), name_(name), linger_(linger) {}
     ~ThreadPool() { join(); }
 
     /// The job must not throw. It is destroyed on its thread, without the pool's lock. Throws
@@ -35,6 +37,7 @@ class ThreadPool {
 
     const std::size_t max_threads_;
     const char* const name_;
+    const std::chrono::seconds linger_;
     Mutex mutex_;
     Condition added_;
     Condition ended_;
