@@ -266,9 +266,12 @@ bool Follower::take_root(std::string_view file) {
     if (!trust_.offer_root(file)) return false;
     trust_.write_to(record_);
     // The key of the interim release may be revoked.
-    if (std::exchange(state_.interim, std::nullopt) || part() != kept_.files())
-        guarded([this] { reconcile(); });
-    save();
+    const bool changes_plan = std::exchange(state_.interim, std::nullopt) || part() != kept_.files();
+    unsaved_ = true;
+    guarded([&] {
+        save();
+        if (changes_plan) reconcile();
+    });
     if (const std::string again = trust_.take_refused(); !again.empty()) take_head(again);
     return true;
 }

@@ -60,6 +60,20 @@ class Relay final : public sources::RemoteRequest::Reader {
     std::vector<std::string> headers_;
 };
 
+/// Throws Refused unless the store accepts the settings. A HEAD would not say which region it expects.
+class Probe final : public sources::RemoteRequest::Reader {
+  public:
+    void run(const sources::RemoteFile& file, const sources::Stopped& stopped) try {
+        sources::RemoteRequest(file, sources::RemoteRequest::Kind::kDocument, *this, stopped).run();
+    } catch (const sources::Refused& refused) {
+        if (refused.status() != 404 && refused.status() != 416) throw;
+    }
+
+  private:
+    std::vector<std::string> headers() override { return {"range: bytes=0-0"}; }
+    bool take_body(std::string_view) override { return false; }
+};
+
 void require_other_endpoint(const MirrorOptions& options, const std::string& endpoint) {
     const Url url = parse_url(endpoint).value_or(Url());
     const auto address = IpAddress::parse(url.host);
@@ -98,9 +112,7 @@ sources::S3Access StoreRoutes::access_for(Exchange& client, const StoreRequest& 
         access.connect([&] {
             sources::RemoteFile file = access.file("s3://" + object.bucket, object);
             file.url += request.query;
-            // Only the body of a GET says which region a store expects.
-            object.key.empty() ? sources::read_document(file, client.stopped())
-                               : sources::read_beginning(file, client.stopped());
+            Probe().run(file, client.stopped());
         });
     } catch (const sources::Refused& refused) {
         if (!refused.is_final()) throw;

@@ -176,7 +176,14 @@ class ObjectStore:
         data = self.objects.get(key)
         if data is None:
             raise _Refusal("NoSuchKey", 404)
+        if handler.headers.get("If-None-Match") == self._etag(key):
+            handler.send_response(304)
+            handler.send_header("ETag", self._etag(key))
+            handler.end_headers()
+            return
         if handler.command == "HEAD":
+            if handler.headers.get("If-Match", self._etag(key)) != self._etag(key):
+                raise _Refusal("PreconditionFailed", 412)
             self._send_head(handler, key)
             return
         if self.decompresses and "Content-Encoding" in self.headers.get(key, {}) and "gzip" not in handler.headers.get("Accept-Encoding", ""):
