@@ -26,6 +26,7 @@ class Site:
         self.network = stack.enter_context(Network(hosts + 1, prefix=guard.PREFIX))
         self.server: Host = self.network.hosts[0]
         self.hosts: list[Host] = self.network.hosts[1:]
+        self.variables: dict[str, str] = {}  # of its programs
 
     def keep_files_in_memory(self) -> None:
         """Real hosts do not wait for each other's flushes to one disk."""
@@ -44,8 +45,8 @@ class Site:
         run([program("shoal"), "init", "--tracker", f"http://{self.server.address}:6969/announce", "-o", self.folder / "fleet"], self.server, check=True)
         self.stack.enter_context(Tracker(**self._options(self.server, "shoal-tracker")))
         daemons: list[Background] = [
-            self.stack.enter_context(Daemon(f"state{host.number}", None, "--mirror-upstream", f"up={upstream}", *options, wait=False,
-                                            **self._options(host, "shoal")))
+            self.stack.enter_context(Daemon(f"state{host.number}", None, "--mirror-upstream", upstream if upstream.startswith("s3:") else f"up={upstream}", *options,
+                                            wait=False, **self._options(host, "shoal")))
             for host in self.hosts]
         for daemon in daemons:
             daemon.wait_for("mirror port")
@@ -69,7 +70,7 @@ class Site:
 
     def _options(self, host: Host, name: str) -> dict[str, Any]:
         inherited = {variable: os.environ[variable] for variable in ("PATH", "OPENSSL_CONF") if variable in os.environ}
-        environment: dict[str, object] = {**inherited, "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
+        environment: dict[str, object] = {**inherited, **self.variables, "HOME": self.folder, "SHOAL_FLEET": self.folder / "fleet" / "fleet.toml"}
         return {"log": self.folder / f"{name}{host.number}.log", "host": host, "cwd": self.folder, "env": environment}
 
 

@@ -4,23 +4,24 @@ import os
 import pathlib
 import re
 import shutil
+import socket
 import tempfile
 import unittest
 
 from client_support import MIB, tree
-from seaweed import ENDPOINT, KEY, put, start_seaweedfs
 from shoal_testing.processes import run
 from shoal_testing.programs import Daemon, Tracker
+from shoal_testing.seaweed import KEY, PORT, Seaweed
 from shoal_testing.tools import program, tool
 
-MIRROR = "http://127.0.0.1:9180"
+ENDPOINT, MIRROR = f"http://127.0.0.1:{PORT}", "http://127.0.0.1:9180"
 OBJECTS = {"config.json": 100, "empty": 0, "deep/a b+ü=%.bin": MIB + 1, "shard-1": 21 * MIB + 17, **{f"many/{n}": 10 for n in range(7)}}
 BOTO3 = """import boto3, hashlib
 s3 = boto3.client("s3")
 for page in s3.get_paginator("list_objects_v2").paginate(Bucket="private", Prefix="models/", PaginationConfig={"PageSize": 3}):
     for one in page["Contents"]:
         whole = s3.get_object(Bucket="private", Key=one["Key"], ChecksumMode="ENABLED")
-        print(one, hashlib.md5(whole["Body"].read()).hexdigest(), {name: whole[name] for name in whole if name != "ResponseMetadata"})
+        print(one, hashlib.md5(whole.pop("Body").read()).hexdigest(), {name: whole[name] for name in whole if name != "ResponseMetadata"})
 key = {"Bucket": "private", "Key": "models/shard-1"}
 etag = s3.head_object(**key)["ETag"]
 for more in ({"Range": "bytes=-9"}, {"Range": "bytes=9000000-9000009", "IfMatch": etag}, {"IfMatch": '"1"'}, {"IfNoneMatch": etag},
@@ -37,12 +38,13 @@ class RealClients(unittest.TestCase):
     def setUpClass(cls):
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-seaweedfs-")))
         cls.folder.chmod(0o777)
-        start_seaweedfs(cls, cls.folder)
+        assert [name for _, name in socket.if_nameindex()] == ["lo"], "start this with run.sh"
+        store = cls.enterClassContext(Seaweed(cls.folder))
         for name, size in OBJECTS.items():
             (cls.folder / "models" / name).parent.mkdir(parents=True, exist_ok=True)
             (cls.folder / "models" / name).write_bytes(os.urandom(size))
         cls.client(ENDPOINT, "aws", "s3", "sync", "models", "s3://private/models")
-        assert put("/private/secret", "--data", "secret")
+        assert store.put("/private/secret", "--data", "secret")
         run([program("shoal"), "init", "--tracker", "http://127.0.0.1:6969/announce", "-o", cls.folder / "etc"], check=True)
         environment = {**cls.environment(ENDPOINT), "SHOAL_FLEET": str(cls.folder / "etc/fleet.toml")}
         cls.enterClassContext(Tracker(listen=("127.0.0.1:6969",), env=environment))
@@ -83,7 +85,7 @@ class RealClients(unittest.TestCase):
             self.assertIn("SignatureDoesNotMatch", self.client(MIRROR, "curl", forged).stdout)
 
     def test_writes_and_other_keys_are_refused_clearly(self):
-        for source, target, reason in (("models/config.json", "s3://private/models/new", "read-only"), ("models/shard-1", "s3://private/models/new", "read-only"),
-                                       ("models/deep/a b+ü=%.bin", "s3://private/models/new", "read-only"),
-                                       ("s3://private/secret", "secret", "serves only s3://private/models/")):
-            self.assertIn(reason, self.client(MIRROR, "aws", "s3", "cp", source, target, check=False).stderr)
+        for source in ("config.json", "deep/a b+ü=%.bin", "shard-1"):
+            self.assertIn("read-only", self.client(MIRROR, "aws", "s3", "cp", f"models/{source}", "s3://private/models/new", check=False).stderr)
+        refused = self.client(MIRROR, "aws", "s3api", "get-object", "--bucket", "private", "--key", "secret", "secret", check=False)
+        self.assertIn("serves only s3://private/models/", refused.stderr)

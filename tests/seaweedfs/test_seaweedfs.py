@@ -13,12 +13,13 @@ import unittest
 import urllib.parse
 
 from client_support import MIB, random_file, tree
-from seaweed import ENDPOINT, KEY, PORT, put, start_seaweedfs
 from shoal_testing.mock_http import MockHandler, MockServer
 from shoal_testing.processes import Background, run, wait_until
+from shoal_testing.seaweed import KEY, PORT, Seaweed
 from shoal_testing.tools import program, tool
 from test_origins import CLEAN, OriginTest
 
+ENDPOINT = f"http://127.0.0.1:{PORT}"
 NAME = "model v2+.bin"
 
 
@@ -54,11 +55,12 @@ class Relay(socketserver.ThreadingTCPServer):
 class SeaweedFs(OriginTest):
     @classmethod
     def setUpClass(cls):
+        assert [name for _, name in socket.if_nameindex()] == ["lo"], "start this with run.sh"
         folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="shoal-seaweedfs-")))
-        start_seaweedfs(cls, folder)
+        cls.store = cls.enterClassContext(Seaweed(folder))
         cls.content = random_file(folder / NAME, 12 * MIB + 17)
         for bucket in ("private", "public"):
-            wait_until(lambda: put(f"/{bucket}/{NAME}", "--upload-file", cls.content), "SeaweedFS takes an object")
+            wait_until(lambda: cls.store.put(f"/{bucket}/{NAME}", "--upload-file", cls.content), "SeaweedFS takes an object")
 
     def assert_downloads(self, torrent, *options):
         self.assert_got(self.get(torrent, self.folder / "target", "--seed-for", "0s", "--timeout", "150s", *options))
@@ -99,11 +101,11 @@ class SeaweedFs(OriginTest):
     def test_a_prefix_of_several_pages_is_pushed_once(self):
         source = self.folder / "set +1"
         for seed, (name, size) in enumerate({NAME: 40 * MIB, "a&b/<ü>%41.txt": 100, "empty": 0}.items()):
-            self.assertTrue(put(f"/private/set +1/{name}", "--upload-file", random_file(source / name, size, seed)))
+            self.assertTrue(self.store.put(f"/private/set +1/{name}", "--upload-file", random_file(source / name, size, seed)))
         uploads = []
         for number in range(1001):
             uploads += ["--upload-file", random_file(source / "many" / str(number), 10, number), f"{ENDPOINT}/private/set%20%2B1/many/{number}"]
-        self.assertTrue(put("/private/set +1/many/1000", *uploads[:-1]))
+        self.assertTrue(self.store.put("/private/set +1/many/1000", *uploads[:-1]))
         for expected in ("40.01 MiB to download", "nothing to download"):
             self.assertIn(expected, self.push("s3://private/set +1/", {**KEY, "AWS_ENDPOINT_URL": ENDPOINT}))
             self.assertEqual(tree(self.folder / "out" / source.name), tree(source))

@@ -57,9 +57,9 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
                                                      BlobFile::Start::kVerified, context_.sent);
         return {file, pin_, true,
                 [file, check = check_, found = reader_found_damage_](std::uint64_t begin, std::uint64_t end) {
-                    const bool is_intact = check->is_intact(file->descriptor(), begin, end);
-                    if (!is_intact) *found = true;
-                    return is_intact;
+                    const std::string_view bytes = check->read(file->descriptor(), begin, end);
+                    if (bytes.empty()) *found = true;
+                    return bytes;
                 }};
     }
     remote_ = remote;

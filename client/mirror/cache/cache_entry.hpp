@@ -17,9 +17,9 @@ struct BlobHandle {
     std::shared_ptr<BlobFile> file;  ///< null if the blob is not cached
     std::shared_ptr<void> pin;       ///< prevents the eviction of the blob
     bool hit = false;                ///< the blob was complete before the request
-    /// If it is set, the blob is not being verified, and each range must pass this before it is sent. The
-    /// range is within one piece.
-    std::function<bool(std::uint64_t begin, std::uint64_t end)> check{};
+    /// If it is set, the blob is not being verified, and only what this returns may be sent. See
+    /// RangeCheck::read().
+    std::function<std::string_view(std::uint64_t begin, std::uint64_t end)> read{};
 };
 
 /// One blob in the cache and in the session. For the main thread; the functions throw Error.

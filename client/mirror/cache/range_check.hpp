@@ -22,8 +22,9 @@ class RangeCheck {
     RangeCheck(BlobId id, std::shared_ptr<client::PieceChecksums> checksums)
         : id_(std::move(id)), checksums_(std::move(checksums)) {}
 
-    /// @param begin  is in the same piece as the last byte before `end`
-    bool is_intact(int file, std::uint64_t begin, std::uint64_t end);
+    /// Returns the bytes of a range within one piece, or none if they are damaged. They are valid until this
+    /// thread's next call.
+    std::string_view read(int file, std::uint64_t begin, std::uint64_t end);
 
   private:
     const BlobId id_;

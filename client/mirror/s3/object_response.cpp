@@ -13,6 +13,14 @@ namespace {
 /// Each segment needs connections of its own, which must cost little beside its transfer.
 constexpr std::uint64_t kSegmentBytes = 256 << 20;
 
+/// Returns nothing if another program has changed the file.
+std::string_view read_unchanged(const BlobFile& file, std::uint64_t begin, std::uint64_t end) {
+    thread_local std::string bytes;
+    bytes.resize(end - begin);
+    const ssize_t count = ::pread(file.descriptor(), bytes.data(), bytes.size(), static_cast<off_t>(begin));
+    return count == std::ssize(bytes) && file.is_unchanged() ? bytes : std::string_view();
+}
+
 }  // namespace
 
 RemoteBlob StoredObject::segment_at(std::uint64_t offset) const {
@@ -65,15 +73,12 @@ bool ObjectResponse::send_piece(const Segment& segment) {
     while (!(has_arrived =
                  handle.file->await_piece(piece, std::chrono::steady_clock::now() + std::chrono::seconds(1))))
         if (client_.is_disconnected()) throw Disconnected();
-    if (!*has_arrived || (handle.check && !handle.check(begin, end))) return false;
+    if (!*has_arrived) return false;
 
     // Bytes that are sent from a file could still change on their way, and most clients would not notice.
-    thread_local std::string bytes;
-    bytes.resize(end - begin);
-    if (::pread(handle.file->descriptor(), bytes.data(), bytes.size(), static_cast<off_t>(begin)) !=
-            std::ssize(bytes) ||
-        !handle.file->is_unchanged())
-        return false;
+    const std::string_view bytes =
+        handle.read ? handle.read(begin, end) : read_unchanged(*handle.file, begin, end);
+    if (bytes.empty()) return false;
     if (handle.hit) counters_.cache_bytes += bytes.size();
     send_bytes(bytes);
     return true;

@@ -133,8 +133,8 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
     }
     if (progress.state == State::kMismatch) return progress.state;
     for (auto piece = static_cast<std::uint32_t>(position_ / id_.piece_size());
-         handle.check && id_.offset_of(piece) < range_.end; ++piece) {
-        if (!handle.check(position_, std::min(id_.offset_of(piece + 1), range_.end)))
+         handle.read && id_.offset_of(piece) < range_.end; ++piece) {
+        if (handle.read(position_, std::min(id_.offset_of(piece + 1), range_.end)).empty())
             return State::kAbandoned;
         send_cached(handle, std::min(id_.offset_of(piece + 1), last));
     }

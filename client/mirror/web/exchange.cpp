@@ -129,7 +129,6 @@ void Exchange::refuse(long status, const std::string& message) {
     const std::string text = "shoal mirror: " + message;
     if (!s3_error.empty()) {
         response_headers = {{"content-type", "application/xml"}};
-        reason_ = text;  // it is all that a client shows of a HEAD
         return respond(status, s3_error_document(s3_error, text));
     }
     response_headers["content-type"] = "application/json";
