@@ -249,6 +249,7 @@ void Ration::State::tick(TimePoint now) {
     link_->tick(now);
     repeat_overdue(now);
     if (handed_out_ == 0) share_.unlimit();
+    share_.measure_link(bytes_sent_ - std::exchange(sent_at_last_tick_, bytes_sent_));
     share_.tick(now);
     tell_standard();
     release_when_done(now);

@@ -125,6 +125,7 @@ class Ration::State final : private LinkWindow::Torrent {
     bool demoted_ = false;         ///< it lost its place for that reason, and no piece has arrived since
     std::uint64_t haves_ = 0;      ///< heard of shoal peers
     std::uint64_t bytes_sent_ = 0;
+    std::uint64_t sent_at_last_tick_ = 0;
     std::array<double, 15> recent_seconds_{};  ///< from hand-out to HAVE, of the last few pieces
     std::uint64_t timed_ = 0;
     double usual_seconds_ = 0;    ///< their median

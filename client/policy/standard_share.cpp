@@ -32,7 +32,7 @@ void StandardShare::complete(PeerId peer, TimePoint now) {
 }
 
 void StandardShare::limit(TimePoint now) {
-    if (std::exchange(limited_, true)) return;
+    if (free_seconds_ > 0 || std::exchange(limited_, true)) return;
     begin_turn(now);
     for (auto& [id, peer] : peers_) {
         if (holder_ != id) set(id, peer, false);
@@ -74,6 +74,15 @@ bool StandardShare::asks(PeerId id, TimePoint now) {
     peer.rests_until = {};
     if (peer.may_ask) peer.active = now;
     return peer.may_ask;
+}
+
+void StandardShare::measure_link(std::uint64_t bytes) {
+    constexpr int kFreeSeconds = 10;
+    best_second_ = std::max(best_second_, bytes);
+    free_seconds_ = std::max(free_seconds_ - 1, 0);
+    if (!limited_ || !spent_ || bytes >= best_second_ / 2) return;
+    unlimit();
+    free_seconds_ = kFreeSeconds;
 }
 
 void StandardShare::tick(TimePoint now) {

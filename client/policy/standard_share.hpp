@@ -41,6 +41,9 @@ class StandardShare {
     void sent(PeerId peer, std::int64_t bytes, TimePoint now);
     /// @return whether its request is to be served
     bool asks(PeerId peer, TimePoint now);
+    /// About once a second, with the bytes that the origin has sent to anybody meanwhile. If these peers wait
+    /// although that is far less than the link has carried, the limit is lifted for a while.
+    void measure_link(std::uint64_t bytes);
     /// About once a second: ends the turn of a peer that asks for nothing.
     void tick(TimePoint now);
 
@@ -64,8 +67,10 @@ class StandardShare {
     void pass_turn(TimePoint now);
 
     std::uint32_t piece_size_;
-    std::int64_t burst_;  ///< bytes
-    std::int64_t left_;   ///< bytes that they may have now
+    std::int64_t burst_;             ///< bytes
+    std::int64_t left_;              ///< bytes that they may have now
+    std::uint64_t best_second_ = 0;  ///< bytes
+    int free_seconds_ = 0;           ///< in which limit() has no effect
     bool limited_ = false;
     bool spent_ = false;
     std::uint64_t turns_ = 0;

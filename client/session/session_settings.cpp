@@ -153,6 +153,11 @@ void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile&
     s.set_int(pack::dht_announce_interval, network.dht_announce_interval);
     // libtorrent pings every peer of every reply, and gets a reply from each of about eight nodes.
     if (!network.public_dht) s.set_int(pack::dht_max_peers_reply, network.num_want);
+    // In a small DHT, the queries for all torrents of a host go to the same few nodes.
+    if (!network.public_dht) {
+        s.set_int(pack::dht_block_ratelimit, 100'000);
+        s.set_int(pack::dht_upload_rate_limit, 10'000'000);
+    }
     // Never the public routers, which is libtorrent's default.
     s.set_str(pack::dht_bootstrap_nodes, join(profile.dht_bootstrap));
     s.set_bool(pack::dht_restrict_routing_ips, network.public_dht);

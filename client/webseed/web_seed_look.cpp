@@ -223,12 +223,14 @@ Finding look_at(const std::string& web_seed, std::string_view manifest_bytes,
         base = moved;
     }
     if (base) finding.url = *base;
-    if (!piece) return finding;
-    const manifest::ExpectedHashes expected = manifest::read_hashes(manifest_bytes, web_seed);
-    if (has_other_bytes(finding.url, manifest, expected, *piece, rules, stopped))
+    if (piece && has_other_bytes(finding.url, manifest, manifest::read_hashes(manifest_bytes, web_seed),
+                                 *piece, rules, stopped))
         return {State::kBad,
                 fmt::format("has different content than the torrent: piece {} does not match", *piece),
                 "upload the version of the content that matches the torrent", web_seed, true};
+    // libtorrent takes a directory with one file for that file.
+    if (!manifest.single_file && manifest.files.size() == 1)
+        finding.url = url_of(finding.url, manifest, manifest.files.front());
     return finding;
 }
 

@@ -356,9 +356,11 @@ class Daemon:
              progress: Optional[Callable[[Torrent], None]] = None) -> Torrent:
         """Returns the torrent once it is complete. Raises TorrentFailed after an error, and TimedOut after `timeout` seconds.
 
+        every: the longest time between two polls, in seconds
         progress: called with the torrent's status after each poll
         """
         end = None if timeout is None else time.monotonic() + timeout
+        began = time.monotonic()
         while True:
             now = self.status(torrent)
             if progress is not None:
@@ -369,7 +371,8 @@ class Daemon:
                 return now
             if end is not None and time.monotonic() >= end:
                 raise TimedOut(now)
-            time.sleep(every if end is None else max(0.0, min(every, end - time.monotonic())))
+            pause = min(every, 0.005 + (time.monotonic() - began) / 4)
+            time.sleep(pause if end is None else max(0.0, min(pause, end - time.monotonic())))
 
     def pause(self, torrent: Union[int, str]) -> None:
         self._do("torrent-stop", torrent)

@@ -6,7 +6,7 @@
 cat >"$HOSTS_DIR/bin/systemctl" <<'SCRIPT'
 #!/bin/bash
 set -e
-case $* in "cat shoal.service" | "enable --now shoal.service") exit ;; esac
+case $* in "cat shoal.service" | daemon-reload | "enable --now shoal.service") exit ;; esac
 [ "$1 ${2%.service}" = "restart shoal" ]
 [ ! -e /run/shoal.pid ] || kill "$(cat /run/shoal.pid)"
 exec 9>/run/shoal.lock
@@ -14,6 +14,8 @@ flock 9 # the daemon holds it until it ends
 install -d -o shoal /var/lib/shoal
 install "$(command -v shoal)" /run/shoal.program # that user may be unable to reach the build directory
 cd /
+set -a
+for file in $(sed -n 's/^EnvironmentFile=//p' /etc/systemd/system/shoal.service.d/*.conf); do . "$file"; done
 umask "$(sed -n 's/^UMask=//p' /etc/systemd/system/shoal.service.d/content.conf)"
 HOME=/ STATE_DIRECTORY=/var/lib/shoal env "$(sed -n 's/^Environment=//p' /etc/systemd/system/shoal.service.d/content.conf)" setpriv --reuid shoal --regid shoal --groups shoal-fleet \
     /run/shoal.program daemon --config /etc/shoal/daemon.toml </dev/null >>/run/shoal.log 2>&1 &

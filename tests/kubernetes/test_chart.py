@@ -99,6 +99,10 @@ class Chart(unittest.TestCase):
         self.assertEqual(["--follow=base" in pod, "--follow=llm/prod" in pod, "--host-labels" in pod], [True, False, True])
         self.assertEqual(self.objects["ClusterRole", "shoal"]["rules"][0]["verbs"], ["get"])
 
+    def test_an_object_store_is_one_more_upstream(self) -> None:
+        self.render(mirror={"upstreams": ["s3://models/llm"]})
+        self.assertIn("s3://models/llm", json.dumps(list(self.objects.values())))
+
     def test_as_flux_takes_it_from_git(self) -> None:
         chart = pathlib.Path(shutil.copytree(CHART, self.directory / "shoal", symlinks=True))
         self.assertEqual([path for path in chart.rglob("*") if path.is_symlink()], [])

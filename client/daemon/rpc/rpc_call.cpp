@@ -79,6 +79,7 @@ struct RpcCall::State {
         if (method == nullptr && channel_method == nullptr && mirror_method == nullptr &&
             method_name != kContentStatus && method_name != kContentVerify)
             throw Error(ExitCode::kUsage, "method name not recognized", "");
+        if (method_name == "session-stats") return;  // tremc sends a number as its arguments
         if (const auto found = request.find("arguments"); found != request.end() && !found->is_null()) {
             if (!found->is_object()) throw Error(ExitCode::kUsage, "arguments", "must be an object");
             arguments = std::move(*found);

@@ -115,6 +115,9 @@ void refuse_changes_of_config(const json& current, const json& arguments) {
     for (const auto& [name, value] : arguments.items()) {
         const auto found = current.find(name);
         if (found == current.end() || *found == value) continue;
+        // These only tune what shoal does without, and Flood sends one with every change.
+        if (name == "cache-size-mb" || name.starts_with("queue-stalled-") || name.starts_with("seed-queue-"))
+            continue;
         throw Error(ExitCode::kUsage, name, "cannot be changed by RPC",
                     "set it in the daemon's configuration, if it is there");
     }
@@ -126,6 +129,9 @@ json session_get(Engine& engine, const json& arguments) {
     all.update(changeable_json(session));
     // Not for session_set(), to which a client may send back the id of an earlier process.
     all["session-id"] = session.rpc_session_id;
+    std::error_code unknown;  // which gives -1, as in Transmission
+    all["download-dir-free-space"] =
+        static_cast<std::int64_t>(std::filesystem::space(session.download_folder, unknown).available);
     all["shoal-fleet"] = session.fleet_fingerprints();
     const auto fields = texts_argument(arguments, "fields");
     if (!fields) return all;

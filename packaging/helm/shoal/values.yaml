@@ -25,6 +25,7 @@ mirror:
   # The model hub. Every registry with HTTPS is mirrored without being listed.
   hub: https://huggingface.co
   # More hubs, and registries that need HTTP or another server, each as URL or NAME=URL, such as docker.io=https://harbor.example/v2/PROJECT.
+  # s3://BUCKET/PREFIX mirrors an object store, whose key and endpoint belong in daemon.env.
   upstreams: []
   # Such as 200GiB. By default the cache takes at most half of the space that other files leave.
   cacheSize: ""

@@ -217,15 +217,15 @@ TEST(Ration, PrefersPeersThatAreNotSlow) {
 }
 
 TEST(Ration, GivesStandardPeersTheirShareUntilTheRelease) {
-    Origin origin(256, 4);
+    Origin origin(4096, 4);
     for (PeerId peer = 1; peer <= 3; ++peer) origin.join(peer);
     origin.join(50, Ration::Kind::kStandard);
     std::uint64_t standard = 0;
     PieceIndex wanted = 0;
-    for (int round = 0; round < 200 && !origin.ration.released(); ++round) {
-        // It asks without pause, as a fast client does.
-        for (int n = 0; n < 64 && origin.choked.empty(); ++n) {
-            wanted = static_cast<PieceIndex>(standard / kPieceSize % 256);
+    for (int round = 0; round < 2000 && !origin.ration.released(); ++round) {
+        // It would take as much as the three others together, which fills the link.
+        for (std::uint32_t n = 0; n < 3 * kPieceSize / kBlock && origin.choked.empty(); ++n) {
+            wanted = static_cast<PieceIndex>(standard / kPieceSize % 4096);
             ASSERT_EQ(origin.ration.request(50, wanted, origin.now), Ration::Answer::kYes);
             origin.ration.sent(50, wanted, kBlock, origin.now);
             standard += kBlock;

@@ -40,6 +40,23 @@ TEST_F(StandardShareTest, LimitsNothingAtFirst) {
     EXPECT_THAT(share.take_changes(), IsEmpty());
 }
 
+TEST_F(StandardShareTest, LiftsTheLimitForAWhileIfTheLinkIdles) {
+    join(1);
+    limit();
+    share.sent(1, 4 * kPiece, now);
+    share.measure_link(4 * kPiece);
+    share.measure_link(3 * kPiece);
+    EXPECT_FALSE(share.asks(1, now));
+    share.measure_link(kPiece);
+    limit();
+    share.sent(1, 100 * kPiece, now);
+    EXPECT_TRUE(share.asks(1, now));
+    for (int second = 0; second < 10; ++second) share.measure_link(100 * kPiece);
+    limit();
+    share.sent(1, 4 * kPiece, now);
+    EXPECT_FALSE(share.asks(1, now));
+}
+
 TEST_F(StandardShareTest, LetsOneAskAtATime) {
     join(3);
     share.limit(now);

@@ -39,6 +39,7 @@ TEST(SessionSettings, GivesLibtorrentTheDocumentedResourceLimits) {
     EXPECT_EQ(s.get_int(pack::dht_max_torrents), 2000);
     EXPECT_EQ(s.get_int(pack::dht_max_peers), 500);
     EXPECT_EQ(s.get_int(pack::dht_max_peers_reply), 20);
+    EXPECT_EQ(s.get_int(pack::dht_block_ratelimit), 100'000);
     EXPECT_EQ(s.get_int(pack::dht_max_dht_items), 700);
 }
 

@@ -74,7 +74,8 @@ const std::vector<std::string> kFleetSettings {
         "torrent_connect_boost=100", "alert_queue_size=20000", "max_metadata_size=268435456", "aio_threads=4",
         "tracker_backoff=100", "peer_turnover=0", "peer_turnover_interval=2147483647",
         "max_retry_port_bind=20", "alert_mask=1113", "resolver_cache_timeout=5",
-        "send_not_sent_low_watermark=131072", "dht_max_peers_reply=20", "metadata_token_limit=30000000",
+        "send_not_sent_low_watermark=131072", "dht_max_peers_reply=20", "dht_block_ratelimit=100000",
+        "dht_upload_rate_limit=10000000", "metadata_token_limit=30000000",
 #if LIBTORRENT_VERSION_NUM >= 20100
         "max_webtorrent_offers=0",
 #endif

@@ -146,6 +146,11 @@ class WebSeeds(ClientTest):
         wait_until((self.folder / "downloads" / "set").exists, "the folder")
         self.assertEqual(tree(self.folder / "downloads" / "set"), tree(self.origin / "set"))
 
+    def test_a_folder_with_one_file(self):
+        random_file(self.origin / "set" / "sub" / "b c.dat", 200_000)
+        self.assert_got(self.get(self.torrent_of(self.server.url + "/good/", self.origin / "set"), self.folder / "target", "--seed-for", "0"))
+        self.assertEqual(tree(self.folder / "target" / "set"), tree(self.origin / "set"))
+
     def test_a_server_that_was_busy_is_asked_again(self):
         torrent = self.torrent_of(f"{self.server.url}/busy/one.bin")
         self.assert_got(self.get(torrent, self.folder / "target", "--seed-for", "0", "--timeout", "150s"))

@@ -66,6 +66,12 @@ TEST_F(RpcCallTest, AnswersWhatIsNoRequest) {
                 HasSubstr("must be an object"));
 }
 
+TEST_F(RpcCallTest, IgnoresWhatTremcAndFloodSendWithoutNeed) {
+    EXPECT_EQ(send(R"({"method":"session-stats","arguments":21})")["result"], "success");
+    EXPECT_EQ(send(R"({"method":"session-set","arguments":{"seed-queue-enabled":true}})")["result"],
+              "success");
+}
+
 TEST_F(RpcCallTest, SaysWhatItDoesNotSupport) {
     EXPECT_THAT(refused("port-test", json::object()), HasSubstr("shoal doctor"));
     for (const char* method :
