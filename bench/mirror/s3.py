@@ -55,7 +55,7 @@ def aws(site: Site, hosts: list[Host], endpoint: str, *words: str) -> tuple[floa
             env={**site.variables, "AWS_ENDPOINT_URL": endpoint, "HOME": str(site.folder)})
 
     def sent() -> int:
-        return next(iter(site.network.traffic().values())).sent
+        return int(next(iter(site.network.traffic().values())).sent)
 
     before, began = sent(), time.monotonic()
     with ThreadPoolExecutor(len(hosts)) as pool:
@@ -103,7 +103,7 @@ def cached(asked: argparse.Namespace, folder: pathlib.Path) -> Figures:
         urls = (f"http://{MIRROR}/private/models/0", "http://127.0.0.1/model.bin")
         # The first pairs fill the caches.
         pairs = [[curl(site.hosts[0], url, "time_total") for url in urls] for _ in range(7)][2:]
-        mirror, nginx = map(statistics.median, zip(*pairs))
+        mirror, nginx = (statistics.median(pair[side] for pair in pairs) for side in (0, 1))
         return {"mirror, s": mirror, "nginx, s": nginx, "mirror / nginx": mirror / nginx}
 
 

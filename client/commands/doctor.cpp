@@ -18,7 +18,7 @@ void run_doctor(const DoctorCommand& options) {
     doctor::DoctorOptions complete = options;
     complete.rpc = with_service_credentials(options.rpc);
     const std::vector<Check> checks = examine(complete);
-    Table table({{""}, {"CHECK"}, {"FOUND"}});
+    Table table({{""}, {"CHECK"}, wrapped_column("FOUND")});
     nlohmann::ordered_json list = nlohmann::ordered_json::array();
     std::size_t failed = 0;
     for (const Check& check : checks) {

@@ -239,9 +239,8 @@ void setup_publish(CLI::App& app) {
     command.add_flag("--watch", options.watch, "Keep publishing the directory as it changes")
         ->excludes("--seed-for", "--wait", "--stop-at", "--deadline", "--max-unavailable", "--retry")
         ->excludes("--from-list", "--allow-open");
-    add_value(
-        command, "--label", options.labels, "LABEL",
-        "First assign the channel to the hosts with this label, as 'shoal channel assign' does; repeatable")
+    add_value(command, "--label", options.labels, "LABEL",
+              "Assign the channel to the hosts with this label; repeatable. See 'shoal help channel assign'")
         ->excludes("--watch");
     command
         .add_flag("--dry-run", options.is_dry_run, "Only list the files that differ from the current release")
@@ -261,7 +260,7 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--label", "--watch", "--exclude", "--staged", "--no-wait", "--json"});
+    show_in_help(command, {"--key", "--label", "--watch", "--staged", "--json"});
     command.footer(
         "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");

@@ -84,7 +84,7 @@ struct DestinationCheck {
                 const std::uint64_t size = std::min(end, content.offset(entry + 1)) - at;
                 const fs::path own =
                     (record.is_placed(numbers[entry]) ? root : staged) / manifest.files[entry].path;
-                const bool in_parts = !record.wants(numbers[entry]) && !is_there(own);
+                const bool in_parts = !is_there(own);  // also if it was chosen just before a crash
                 const FileDescriptor file(
                     ::open((in_parts ? parts : own).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
                 const auto offset = static_cast<off_t>(in_parts ? at : at - content.offset(entry));

@@ -33,7 +33,7 @@ Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
     if (slow)
         for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) arguments["fields"].push_back(ours);
     if (!ids.is_null()) arguments["ids"] = ids;
-    return read_rows(dump_json(client.call("torrent-get", arguments)));
+    return read_rows(client.call("torrent-get", arguments));
 }
 
 json ids_of(const Rows& rows) {
@@ -51,11 +51,11 @@ std::string known_hash(Rpc& client, const std::string& torrent) {
     return torrents.empty() ? torrent : dump_json(torrents.at(0).at("id"));
 }
 
-Rows matching(Rpc& client, std::vector<std::string> torrents) {
+Rows matching(Rpc& client, std::vector<std::string> torrents, bool slow) {
     if (std::all_of(torrents.begin(), torrents.end(), is_number)) {
         json ids = json::array();
         for (const std::string& torrent : torrents) ids.push_back(std::stoll(torrent));
-        const Rows rows = fetch_rows(client, ids, false);
+        const Rows rows = fetch_rows(client, ids, slow);
         const auto is_there = [&](const std::string& torrent) {
             return std::any_of(rows.begin(), rows.end(),
                                [&](const TorrentRow& row) { return std::to_string(row.id) == torrent; });
@@ -63,7 +63,10 @@ Rows matching(Rpc& client, std::vector<std::string> torrents) {
         if (std::all_of(torrents.begin(), torrents.end(), is_there)) return rows;
     }
     for (std::string& torrent : torrents) torrent = known_hash(client, torrent);
-    return match_torrents(fetch_rows(client, nullptr, false), torrents);
+    const json names = client.call("torrent-get", {{"fields", {"id", "name", "hashString", "labels"}}});
+    Rows rows = fetch_rows(client, ids_of(match_torrents(read_rows(names, true), torrents)), slow);
+    // They may have been removed meanwhile.
+    return rows.empty() ? match_torrents(rows, torrents) : rows;
 }
 
 /// The protocol counts in kB/s: rounded up, so that a small limit does not become a stop.
@@ -77,9 +80,7 @@ void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* 
 
 Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow) {
     const bool all = torrents.empty() || std::ranges::contains(torrents, "all");
-    if (all) return fetch_rows(client, nullptr, slow);
-    Rows rows = matching(client, torrents);
-    return slow ? fetch_rows(client, ids_of(rows), true) : rows;
+    return all ? fetch_rows(client, nullptr, slow) : matching(client, torrents, slow);
 }
 
 Rows all_rows(const Replies<Rows>& replies) {

@@ -8,7 +8,6 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/error.hpp"
-#include "common/text/parse_json.hpp"
 #include "common/text/units.hpp"
 
 namespace shoal::remote {
@@ -25,15 +24,16 @@ std::string priority_text(const TorrentRow& row) {
     return priority_words().at(static_cast<std::size_t>(place));
 }
 
-std::vector<TorrentRow> read_rows(const std::string& answer) {
+std::vector<TorrentRow> read_rows(const json& answer, bool only_names) {
     std::vector<TorrentRow> rows;
     try {
-        const json document = parse_json(answer);
-        for (const json& torrent : document.at("torrents")) {
-            TorrentRow row;
+        for (const json& torrent : answer.at("torrents")) {
+            TorrentRow& row = rows.emplace_back();
             row.id = torrent.at("id");
             row.name = torrent.at("name");
             row.hash = torrent.at("hashString");
+            row.labels = torrent.at("labels").get<std::vector<std::string>>();
+            if (only_names) continue;
             row.folder = torrent.at("downloadDir");
             row.status = torrent.at("status");
             row.finished = torrent.at("isFinished");
@@ -56,14 +56,12 @@ std::vector<TorrentRow> read_rows(const std::string& answer) {
             row.error_text = torrent.at("errorString");
             row.added = torrent.value("addedDate", std::int64_t{0});
             row.priority = torrent.value("bandwidthPriority", 0);
-            row.labels = torrent.at("labels").get<std::vector<std::string>>();
             if (const auto slow = torrent.find("shoalSlow"); slow != torrent.end() && !slow->is_null()) {
                 row.slow_cause = slow->at("cause");
                 row.slow_why = slow->at("why");
             }
             for (const json& seed : torrent.value("shoalWebSeeds", json::array()))
                 row.web_seeds.emplace_back(seed.at("url"), seed.at("why").is_null() ? "" : seed.at("why"));
-            rows.push_back(std::move(row));
         }
     } catch (const json::exception& error) {
         throw Error(ExitCode::kFailed, "invalid response from the daemon", error.what(),

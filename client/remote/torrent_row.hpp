@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -52,7 +53,8 @@ const std::vector<std::string>& priority_words();
 std::string priority_text(const TorrentRow& row);
 
 /// From the arguments of torrent-get's answer. Throws Error (kFailed).
-std::vector<TorrentRow> read_rows(const std::string& answer);
+/// @param only_names  it has only id, name, hashString and labels
+std::vector<TorrentRow> read_rows(const nlohmann::json& answer, bool only_names = false);
 
 /// Has another torrent taken its place over, as somebody wished? Its text says which one.
 bool is_replaced(const TorrentRow& row);

@@ -3,6 +3,7 @@
 #include "client/remote/torrent_row.hpp"
 #include "client/session/dormant/announcer.hpp"
 #include "client/session/dormant/udp_trackers.hpp"
+#include "common/text/parse_json.hpp"
 #include "tests/client/channels/tracker_api/fake_requests.hpp"
 #include "tests/fuzz/bencode_change.hpp"
 #include "tests/fuzz/reader.hpp"
@@ -71,7 +72,7 @@ bool read_udp_answer(std::string_view bytes) {
 
 bool read_daemon_answer(std::string_view bytes) {
     return takes([&] {
-        for (const remote::TorrentRow& row : remote::read_rows(std::string(bytes)))
+        for (const remote::TorrentRow& row : remote::read_rows(try_parse_json(bytes)))
             for (const auto& text : {remote::state_text(row), remote::error_text(row), remote::eta_text(row),
                                      remote::ratio_text(row), remote::age_text(row, 0)})
                 static_cast<void>(text);

@@ -1,16 +1,13 @@
 """`torrentgen create`, `shoal share` and `shoal push` of objects in SeaweedFS and rclone. run.sh starts this in a network namespace."""
 
 import contextlib
-import json
 import os
 import pathlib
-import signal
 import socket
 import socketserver
 import tempfile
 import threading
 import unittest
-import urllib.parse
 
 from client_support import MIB, random_file, tree
 from shoal_testing.mock_http import MockHandler, MockServer

@@ -179,9 +179,11 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
     std::vector<std::string> options;
     for (const OptionDoc& option : command.options)
         if (!is_of_every_command(option)) options.push_back(first_long_name(option));
-    const std::string hint =
-        fmt::format("Run '{} help {}{}' for details. Options: {}", command.program,
-                    command.name.empty() ? "" : command.name + " ", word, fmt::join(options, ", "));
+    std::string hint = fmt::format("Run '{} help {}{}' for details.", command.program,
+                                   command.name.empty() ? "" : command.name + " ", word);
+    constexpr std::size_t kMaxActionsBesideOptions = 15;
+    if (command.name.empty() || rows.size() <= kMaxActionsBesideOptions)
+        hint += fmt::format(" Options: {}", fmt::join(options, ", "));
     const char* const gap = command.name.empty() ? "\n" : "";  // a command's page must fit one screen
     const std::string body = gap + rows_text(rows) + gap + paragraph(hint) + examples(command);
     constexpr std::ptrdiff_t kLinesBelowDescription = 22;

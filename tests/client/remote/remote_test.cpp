@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include <atomic>
 #include <fstream>
@@ -157,7 +158,7 @@ TEST(TorrentRow, ReadsAnAnswerAndRefusesAnother) {
         "isFinished":false,"percentDone":1.0,"recheckProgress":0,"sizeWhenDone":10,"leftUntilDone":0,
         "downloadedEver":10,"uploadedEver":5,"rateDownload":0,"rateUpload":7,"downloadLimit":4,"downloadLimited":false,
         "uploadLimit":5,"uploadLimited":true,"peersConnected":2,"eta":-1,"uploadRatio":0.5,"error":0,"errorString":"",
-        "labels":["l"],"addedDate":1000}]})");
+        "labels":["l"],"addedDate":1000}]})"_json);
     ASSERT_EQ(rows.size(), 1u);
     EXPECT_EQ(rows[0].limit_up, 5000u);
     EXPECT_EQ(rows[0].limit_down, 0u);
@@ -165,8 +166,8 @@ TEST(TorrentRow, ReadsAnAnswerAndRefusesAnother) {
     EXPECT_EQ(eta_text(rows[0]), "done");
     EXPECT_EQ(ratio_text(rows[0]), "0.50");
     EXPECT_EQ(rows[0].slow_cause, "") << "Transmission does not say";
-    EXPECT_THROW(read_rows(R"({"torrents":[{}]})"), Error);
-    EXPECT_THROW(read_rows("{}"), Error);
+    EXPECT_THROW(read_rows(R"({"torrents":[{}]})"_json), Error);
+    EXPECT_THROW(read_rows("{}"_json), Error);
 }
 
 TEST(TorrentRow, SaysHowOldItIsAndWhoseItsErrorIs) {

@@ -35,6 +35,11 @@ class Doctor(ClientTest):
         self.assertEqual(tracker.events(), ["stopped"])
         self.assertEqual(tracker.swarm, {})
 
+    def test_a_narrow_terminal_shows_the_whole_advice(self):
+        advice = self.doctor("--tracker", "http://127.0.0.1:1/announce", expect=1)["tracker http://127.0.0.1:1/announce"]["advice"]
+        shown = run(["env", "COLUMNS=70", program("shoal"), "doctor", "--to", self.folder, "--listen", "127.0.0.1:0", "--tracker", "http://127.0.0.1:1/announce"])
+        self.assertIn("".join(advice.split()), "".join(shown.stdout.split()))
+
     def test_an_old_libtorrent_gets_a_warning(self):
         version = re.search(r"libtorrent ([\d.]+),", run([program("shoal"), "--version"]).stdout)[1]
         fixed = [int(part) for part in version.split(".")] >= [2, 0, 14]

@@ -14,7 +14,7 @@ from shoal_testing.tools import program
 PROGRAMS = ("shoal", "shoal-tracker", "torrentgen")
 COLUMNS, LINES = 80, 24
 COMMAND_LIST_LINES = 17 + 29  # of 'shoal --help', which has a line for each of 29 commands
-ACTIONS = {"channel": ["create", "sign", "show", "register", "set", "renew", "list", "remove",
+ACTIONS = {"channel": ["create", "sign", "show", "register", "set", "assign", "diff", "renew", "list", "remove",
                        "latest", "status", "hosts", "forget", "log", "export", "import"],
            "fleet": ["list", "status", "add", "remove", "verify", "limit", "join", "leave", "forget"]}
 

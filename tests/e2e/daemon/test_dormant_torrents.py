@@ -102,6 +102,7 @@ class DormantTorrents(DaemonTest):
         daemon = self.dormant()
         self.shoal(daemon, "verify", "1")
         wait_until(lambda: [row["state"] for row in self.rows(daemon)] == ["seeding"], "it was verified")
+        self.assert_served()
         wait_until(lambda: daemon.output().count(DORMANT) == 2, "it is put aside again")
         moved = self.folder / "moved"
         daemon.rpc("torrent-set-location", ids=1, location=str(moved), move=True)
