@@ -1,3 +1,4 @@
+#include <nlohmann/json.hpp>
 #include "client/channels/tracker_api/head_feed.hpp"
 #include "client/channels/tracker_api/rollout_waves.hpp"
 #include "client/remote/torrent_row.hpp"

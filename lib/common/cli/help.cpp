@@ -181,14 +181,11 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
         if (!is_of_every_command(option)) options.push_back(first_long_name(option));
     std::string hint = fmt::format("Run '{} help {}{}' for details.", command.program,
                                    command.name.empty() ? "" : command.name + " ", word);
-    constexpr std::size_t kMaxActionsBesideOptions = 15;
-    if (command.name.empty() || rows.size() <= kMaxActionsBesideOptions)
-        hint += fmt::format(" Options: {}", fmt::join(options, ", "));
-    const char* const gap = command.name.empty() ? "\n" : "";  // a command's page must fit one screen
-    const std::string body = gap + rows_text(rows) + gap + paragraph(hint) + examples(command);
-    constexpr std::ptrdiff_t kLinesBelowDescription = 22;
-    const bool is_full = !command.name.empty() && std::ranges::count(body, '\n') > kLinesBelowDescription;
-    return usage(command) + (is_full ? "" : paragraph(command.description)) + body;
+    // Each action's page names its options, and a command's page must fit one screen.
+    if (command.name.empty()) hint += fmt::format(" Options: {}", fmt::join(options, ", "));
+    const char* const gap = command.name.empty() ? "\n" : "";
+    return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap + paragraph(hint) +
+           examples(command);
 }
 
 /// The command, reduced to what concerns one of its actions.

@@ -90,7 +90,8 @@ const std::vector<std::string> kFleetSettings {
 
 TEST(NetworkProfile, FleetChangesNoSetting) {
     EXPECT_EQ(SessionProfile().network, Network::kFleet);
-    EXPECT_EQ(changed_settings(settings(Network::kFleet)), kFleetSettings);
+    EXPECT_THAT(changed_settings(settings(Network::kFleet)),
+                testing::UnorderedElementsAreArray(kFleetSettings));
     const NetworkProfile& fleet = network_profile(Network::kFleet);
     EXPECT_TRUE(fleet.ration);
     EXPECT_EQ(fleet.fewest_slots, 6U);

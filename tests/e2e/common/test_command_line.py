@@ -93,6 +93,8 @@ class Help(unittest.TestCase):
                 every = set(re.findall(r"^ +(?:-., )?(--[a-z-]+)", shoal(*words, "--help-all").stdout, re.M))
                 shown = set(re.findall(r"--[a-z-]+", shoal(*words, "--help").stdout))
                 self.assertIn("--help", every)
+                for action in ACTIONS.get(words[-1], ()):
+                    shown |= set(re.findall(r"--[a-z][a-z0-9-]*", shoal(*words, action, "--help").stdout))
                 self.assertEqual(every - shown - {"--help", "--help-all"}, set())
 
     def test_is_a_command_too(self):

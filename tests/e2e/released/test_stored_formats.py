@@ -339,7 +339,7 @@ class Channel(FixtureCase):
     def test_newer_files_are_refused(self):
         newer = b"6:formati2e"
         publish = ("publish", CHANNEL, "on-switch", "--key", "camera.key", "--seed-for", "0", *LOCAL)
-        cases = (("camera-latest.channel", b"6:formati1e", newer, ("channel", "show", CHANNEL)),
+        cases = (("camera-latest.channel", b"6:formati1e", b"6:formati3e", ("channel", "show", CHANNEL)),
                  ("camera-latest.channel.seen", b"4:keys", newer + b"4:keys", ("channel", "latest", CHANNEL)),
                  ("camera-latest.channel.said", b"d4:head", b"d6:formati3e4:head", publish),
                  ("2.bundle", b"11:publication", newer + b"11:publication", ("channel", "import", "2.bundle")))

@@ -11,6 +11,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "common/posix/file_io.hpp"
@@ -77,6 +78,14 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     void wait(std::chrono::seconds time) {
         now_ += time;
         download_->tick(now_);
+    }
+    /// The torrent is paused while another thread reads the delivered files.
+    void await_check() {
+        wait(1s);
+        while (!download_->over() && torrent().paused) {
+            std::this_thread::sleep_for(1ms);
+            wait(1s);
+        }
     }
     [[nodiscard]] FakeSwarm::Entry& torrent() { return swarm_->torrents.rbegin()->second; }
     [[nodiscard]] TorrentId id() const { return swarm_->torrents.rbegin()->first; }
@@ -446,7 +455,7 @@ TEST_F(DownloadSteps, ServeNothingThatWasChangedMeanwhile) {
     start();
     finish();
     write(target_ / "show/a", 'x');
-    wait(1s);
+    await_check();
     EXPECT_EQ(failure(), ExitCode::kMismatch);
     EXPECT_THAT(download_->error()->what(), HasSubstr("changed while it was being seeded"));
 }
@@ -456,7 +465,7 @@ TEST_F(DownloadSteps, GoOnServingWhatOnlyLooksChanged) {
     start();
     finish();
     fs::create_hard_link(target_ / "show/a", folder_ / "a link");
-    wait(1s);
+    await_check();
     EXPECT_FALSE(download_->over());
     EXPECT_FALSE(torrent().paused);
 }

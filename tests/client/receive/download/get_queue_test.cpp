@@ -40,6 +40,9 @@ class GetQueueTest : public testing::Test {
     GetQueueTest() {
         std::filesystem::create_directory(folder_ / "target");
         options_.download.target = folder_ / "target";
+        options_.load = [](const std::string& torrent) {
+            return load_source(torrent, {}, [] { return false; });
+        };
         options_.download.goals.seed_for = std::chrono::milliseconds(0);
     }
 
