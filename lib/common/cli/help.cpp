@@ -179,13 +179,17 @@ std::string overview(const CommandDoc& command, const std::vector<Row>& rows, co
     std::vector<std::string> options;
     for (const OptionDoc& option : command.options)
         if (!is_of_every_command(option)) options.push_back(first_long_name(option));
-    std::string hint = fmt::format("Run '{} help {}{}' for details.", command.program,
-                                   command.name.empty() ? "" : command.name + " ", word);
-    // Each action's page names its options, and a command's page must fit one screen.
-    if (command.name.empty()) hint += fmt::format(" Options: {}", fmt::join(options, ", "));
+    const std::string hint = fmt::format("Run '{} help {}{}' for details.", command.program,
+                                         command.name.empty() ? "" : command.name + " ", word);
     const char* const gap = command.name.empty() ? "\n" : "";
-    return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap + paragraph(hint) +
-           examples(command);
+    const auto page = [&](const std::string& end) {
+        return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap +
+               paragraph(hint + end) + examples(command);
+    };
+    // A command's page must fit one screen. Each action's page names its options too.
+    constexpr std::ptrdiff_t kScreenLines = 24;
+    const std::string whole = page(fmt::format(" Options: {}", fmt::join(options, ", ")));
+    return command.name.empty() || std::ranges::count(whole, '\n') <= kScreenLines ? whole : page("");
 }
 
 /// The command, reduced to what concerns one of its actions.

@@ -93,7 +93,7 @@ class Help(unittest.TestCase):
                 every = set(re.findall(r"^ +(?:-., )?(--[a-z-]+)", shoal(*words, "--help-all").stdout, re.M))
                 shown = set(re.findall(r"--[a-z-]+", shoal(*words, "--help").stdout))
                 self.assertIn("--help", every)
-                for action in ACTIONS.get(words[-1], ()):
+                for action in ACTIONS["channel"] if words[-1] == "channel" else ():  # they fill its screen
                     shown |= set(re.findall(r"--[a-z][a-z0-9-]*", shoal(*words, action, "--help").stdout))
                 self.assertEqual(every - shown - {"--help", "--help-all"}, set())
 
