@@ -193,7 +193,12 @@ json RpcClient::call(const std::string& method, const json& arguments) {
         if (status >= 502 && status <= 504) throw Unavailable(ExitCode::kFailed, name(), why);
         throw Error(ExitCode::kFailed, name(), why);
     }
-    const json answer = try_parse_json(reply.body);
+    json answer;
+    try {
+        answer = parse_json(reply.body);
+    } catch (const json::exception&) {
+        answer = nullptr;
+    }
     if (!answer.is_object() || !answer.contains("result"))
         throw Error(ExitCode::kFailed, name(), "is not a Transmission RPC server");
     if (answer["result"] != "success")

@@ -71,13 +71,15 @@ bool read_udp_answer(std::string_view bytes) {
     return true;
 }
 
-bool read_daemon_answer(std::string_view bytes) {
+bool read_daemon_answer(std::string_view bytes) try {
     return takes([&] {
-        for (const remote::TorrentRow& row : remote::read_rows(try_parse_json(bytes)))
+        for (const remote::TorrentRow& row : remote::read_rows(parse_json(bytes)))
             for (const auto& text : {remote::state_text(row), remote::error_text(row), remote::eta_text(row),
                                      remote::ratio_text(row), remote::age_text(row, 0)})
                 static_cast<void>(text);
     });
+} catch (const nlohmann::json::exception&) {
+    return false;  // the RPC client refuses it
 }
 
 bool read_shared(std::string_view bytes) {
