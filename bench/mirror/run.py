@@ -27,7 +27,8 @@ from typing import TypeVar
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from harness import command, content, guard, machine, options, results, table, units  # noqa: E402
+from harness import command, content, machine, options, units  # noqa: E402
+from mirror_cases import Figures, run_cases  # noqa: E402
 from mirror_hosts import MIRROR, Site, new_site  # noqa: E402
 from shoal_testing import namespaces  # noqa: E402
 from shoal_testing.network import Host  # noqa: E402
@@ -37,7 +38,6 @@ from shoal_testing.tools import tool  # noqa: E402
 
 MIB = 1 << 20
 MODEL = f"http://{MIRROR}/up/org/model/resolve/main/model.bin"
-Figures = dict[str, float]
 Result = TypeVar("Result")
 
 
@@ -206,17 +206,9 @@ def main(arguments: list[str]) -> None:
                                        ("--large-size", units.size, "10GB", "of the file in `memory`")):
         parser.add_argument(name, type=options.checked(parse), default=default, help=f"{what} (%(default)s)")
     asked = options.parse(parser, arguments)
-    record = {**results.begin(), "options": vars(asked), "cases": {}}
     print(f"{asked.hosts} hosts at {units.show_rate(asked.rate)}, registry at {units.show_rate(asked.upstream_rate)}; image of "
           f"{units.show_size(asked.size)}, cached file of {units.show_size(asked.cached_size)}, large file of {units.show_size(asked.large_size)}\n")
-    rows = table.Growing("case      ", "figure".ljust(34), f"median of {asked.rounds}")
-    with guard.Guard(asked.dir, "mirror", 3600 * asked.rounds) as guarded:
-        for case in asked.cases:
-            rounds = [CASES[case](asked, guarded.folder.resolve()) for _ in range(asked.rounds)]
-            record["cases"][case] = {"medians": results.medians(rounds), "rounds": rounds}
-            for figure, value in record["cases"][case]["medians"].items():
-                rows.add(case, figure, f"{value:.2f}")
-            results.write(asked.json, record)
+    run_cases(CASES, asked)
 
 
 if __name__ == "__main__":

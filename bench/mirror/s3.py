@@ -20,7 +20,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from harness import command, content, guard, machine, options, results, table, units  # noqa: E402
+from harness import command, content, machine, options, units  # noqa: E402
+from mirror_cases import Figures, run_cases  # noqa: E402
 from mirror_hosts import MIRROR, Site, new_site  # noqa: E402
 from shoal_testing.network import Host  # noqa: E402
 from shoal_testing.processes import run, wait_until  # noqa: E402
@@ -28,7 +29,6 @@ from shoal_testing.seaweed import KEY, Seaweed  # noqa: E402
 from shoal_testing.tools import tool  # noqa: E402
 
 MIB, SHARDS = 1 << 20, 8
-Figures = dict[str, float]
 
 
 @contextlib.contextmanager
@@ -117,15 +117,7 @@ def main(arguments: list[str]) -> None:
                                        ("--large-size", units.size, "1GB", "of the object in `first-byte` and `cached`")):
         parser.add_argument(name, type=options.checked(parse), default=default, help=f"{what} (%(default)s)")
     asked = options.parse(parser, arguments)
-    record = {**results.begin(), "options": vars(asked), "cases": {}}
-    rows = table.Growing("case      ", "figure".ljust(34), f"median of {asked.rounds}")
-    with guard.Guard(asked.dir, "mirror", 3600 * asked.rounds) as guarded:
-        for case in asked.cases:
-            rounds = [CASES[case](asked, guarded.folder.resolve()) for _ in range(asked.rounds)]
-            record["cases"][case] = {"medians": results.medians(rounds), "rounds": rounds}
-            for figure, value in record["cases"][case]["medians"].items():
-                rows.add(case, figure, f"{value:.2f}")
-            results.write(asked.json, record)
+    run_cases(CASES, asked)
 
 
 if __name__ == "__main__":
