@@ -42,11 +42,10 @@ void ContentVerifier::content_changed(Torrent& torrent, const std::string& seen)
     log::warning("content changed while it was served",
                  {torrent.log_id(), torrent.log_name(), {"seen", seen}});
     if (torrent.watch) torrent.last_watch = std::move(torrent.watch);
-    starter_.inspect(torrent, {.change = seen, .match = torrent.match()});
     // Reading all of a source cannot clear a file that is missing or has another size.
-    if (!torrent.is_source() || parts_.places.difference(torrent, torrent.match()).empty()) return;
-    starter_.leave(torrent);
-    torrent.reset_activity();
+    if (!torrent.is_source() || parts_.places.difference(torrent, torrent.match()).empty())
+        return starter_.inspect(torrent, {.change = seen, .match = torrent.match()});
+    starter_.withdraw(torrent);
     parts_.outcomes.fail(torrent, TroubleReason::kContentChanged, source_changed(torrent, seen));
 }
 

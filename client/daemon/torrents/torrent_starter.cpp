@@ -203,6 +203,18 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     if (record.started && !spec.dormant) parts_.web_seeds.begin(torrent);
 }
 
+void TorrentStarter::withdraw(Torrent& torrent) {
+    auto watch = std::move(torrent.watch);  // it tells damage from an edit
+    leave(torrent);
+    torrent.watch = std::move(watch);
+    torrent.destination.distrust();
+    torrent.forget_pieces();
+    torrent.clear_error();
+    torrent.reset_activity();
+    parts_.traffic.update(torrent);
+    parts_.saver.touch_soon(torrent);
+}
+
 void TorrentStarter::inspect(Torrent& torrent, Inspecting inspection) {
     const std::string bytes = parts_.store.manifest(torrent.number()).value_or("");
     client::BackgroundCheck::Work work = client::check_destination(
@@ -215,15 +227,7 @@ void TorrentStarter::inspect(Torrent& torrent, Inspecting inspection) {
             result.pieces = client::verify_source(bytes, *earlier, root, progress);
             return client::all_set(result.pieces) ? result : all(progress);
         };
-    auto watch = std::move(torrent.watch);  // it tells damage from an edit
-    leave(torrent);
-    torrent.watch = std::move(watch);
-    torrent.destination.distrust();
-    torrent.forget_pieces();
-    torrent.clear_error();
-    torrent.reset_activity();
-    parts_.traffic.update(torrent);
-    parts_.saver.touch_soon(torrent);
+    withdraw(torrent);
     inspection.check = std::make_unique<client::BackgroundCheck>(std::move(work));
     torrent.begin_inspection(std::move(inspection));
     parts_.queue.joined(torrent, parts_.queue.last_tick());

@@ -28,8 +28,9 @@ class TorrentStarter {
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
     TorrentCopies& copies() { return copies_; }
-    /// Takes it out of the swarm, and reads its content at the final path. Nothing is written there
-    /// meanwhile.
+    /// Takes it out of the swarm, and marks its content as unverified, so that nothing is written there.
+    void withdraw(Torrent& torrent);
+    /// Withdraws it, and reads its content at the final path.
     void inspect(Torrent& torrent, Inspecting inspection);
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.

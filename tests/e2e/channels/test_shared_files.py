@@ -54,6 +54,15 @@ class SharedFiles(ClipCase):
         self.assertNotIn("content changed", self.host.daemon.output())
         self.assertEqual((self.host.to / "current" / "e").stat().st_mode & 0o222, 0)
 
+    def test_a_source_that_lacks_a_file_is_not_read(self):
+        self.record(*(f"frame{number}" for number in range(3000)), size=10)
+        self.publish_tree(self.clips)
+        wait_until(lambda: self.torrents()[0]["state"] == "seeding", "the source is served")
+        read = bytes_read(self.publisher)
+        (self.clips / "a").unlink()
+        self.wait_for_error("has changed")
+        self.assertLess(bytes_read(self.publisher) - read, CLIP)
+
     def test_with_place_copy_no_file_has_a_second_link_and_only_changes_are_downloaded(self):
         self.first_release("--place", "copy")
         self.host.daemon.stop()
