@@ -127,12 +127,16 @@ bool ContentWatch::is_unchanged(std::size_t file, const std::string& path) const
 }
 
 std::string ContentWatch::changed(std::size_t most, bool with_empty) {
-    for (std::size_t looks = std::min(most, files_.size()); looks > 0; --looks) {
-        const File& file = files_[next_];
-        next_ = (next_ + 1) % files_.size();
-        if (!with_empty && file.stamp && file.stamp->size == 0) continue;
-        const auto now = stamp(on_disk(file));
-        if (now != file.stamp) return fmt::format("{} {}", on_disk(file), what_happened(file.stamp, now));
+    std::vector<const char*> seen(std::min(most, files_.size()));
+    for_each_index(seen.size(), [&](std::size_t at) {
+        const File& file = files_[(next_ + at) % files_.size()];
+        if (!with_empty && file.stamp && file.stamp->size == 0) return;
+        if (const auto now = stamp(on_disk(file)); now != file.stamp)
+            seen[at] = what_happened(file.stamp, now);
+    });
+    for (const char* const change : seen) {
+        const File& file = files_[std::exchange(next_, (next_ + 1) % files_.size())];
+        if (change != nullptr) return fmt::format("{} {}", on_disk(file), change);
     }
     return {};
 }

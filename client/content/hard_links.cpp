@@ -34,8 +34,10 @@ class LinkTimes {
         };
         if (!read()) return std::nullopt;
         const Lock lock(mutex_);
-        // Only a file that this process has linked needs the lock for its stat.
-        if (times_.contains({info.st_dev, info.st_ino}) && !read()) return std::nullopt;
+        // Another ctime than the recorded one may be from before a link that was made meanwhile.
+        const auto known = times_.find({info.st_dev, info.st_ino});
+        if (known != times_.end() && known->second.latest != nanoseconds_of(info.st_ctim) && !read())
+            return std::nullopt;
         FileStamp stamp = FileStamp::of(info);
         stamp.changed_ns = original(info);
         stamp.device = info.st_dev;

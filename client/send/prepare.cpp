@@ -162,14 +162,17 @@ std::uint64_t listed_bytes(const manifest::Walk& walk) {
     return bytes;
 }
 
-manifest::Walk list_checked(const PrepareOptions& options) {
+manifest::Walk list_checked(const PrepareOptions& options, const SourceRecord& record) {
     manifest::Walk walk = list_source(options);
+    for (manifest::WalkedFile& file : walk.files) file.cached = record.is_unchanged(file);
     check_source(walk, options);
+    // Whether their hashes apply depends on the layout, which is chosen later.
+    for (manifest::WalkedFile& file : walk.files) file.cached = false;
     return walk;
 }
 
 Prepared prepare_share(const PrepareOptions& options, SourceRecord& record) {
-    manifest::Walk walk = list_checked(options);
+    manifest::Walk walk = list_checked(options, record);
     record.validate_versions(walk);
     record.hashes().padded = false;
     Prepared prepared = prepare_in_place(std::move(walk), options, record);

@@ -85,13 +85,17 @@ void SourceRecord::write(const std::filesystem::path& source) const {
         {{"snapshot", snapshot_.string()}, {"files", std::move(files)}, {"groups", std::move(groups)}});
 }
 
+bool SourceRecord::is_unchanged(const manifest::WalkedFile& file) const {
+    const auto known = files_.find(file.path);
+    return !file.version.empty() && known != files_.end() && known->second.stamp == file.stamp() &&
+           !known->second.version.empty();
+}
+
 void SourceRecord::validate_versions(manifest::Walk& walk) const {
     const std::chrono::nanoseconds now = time_of_day().time_since_epoch();
     for (manifest::WalkedFile& file : walk.files) {
-        if (file.version.empty()) continue;
-        const auto known = files_.find(file.path);
-        if (known != files_.end() && known->second.stamp == file.stamp() && !known->second.version.empty())
-            file.version = known->second.version;
+        if (is_unchanged(file))
+            file.version = files_.at(file.path).version;
         else if (file.stamp().is_racy(now.count()))
             file.version.clear();
     }

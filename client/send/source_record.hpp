@@ -20,6 +20,8 @@ class SourceRecord {
     /// A missing or damaged file gives an empty record.
     explicit SourceRecord(std::filesystem::path file);
 
+    /// Returns whether the file is as it was when it was hashed, and had no writer then.
+    [[nodiscard]] bool is_unchanged(const manifest::WalkedFile& file) const;
     /// Gives unchanged files their recorded versions, and clears those of files that changed too recently for
     /// the next write to show. Call it before the files are read or copied.
     void validate_versions(manifest::Walk& walk) const;

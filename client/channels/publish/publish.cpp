@@ -336,7 +336,7 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     job.facts.name = sources::LocalSource(create.content).name();
     SourceRecord record(publisher.files().hashes());
     PrepareOptions prepare{create, job.warn(), job.on_hashed(), options.secrets};
-    manifest::Walk listed = list_checked(prepare);
+    manifest::Walk listed = list_checked(prepare, record);
     const auto current = publisher.current_without_warnings();
     auto last_release = [&, parsed = manifest::Manifest()]() mutable -> const manifest::Manifest* {
         if (!current || current->manifest.empty()) return nullptr;

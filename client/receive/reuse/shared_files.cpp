@@ -18,6 +18,7 @@
 #include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/for_each_index.hpp"
 #include "manifest/private_paths.hpp"
 
 namespace shoal::client {
@@ -176,12 +177,13 @@ SharedFiles share_files(const std::string& manifest_bytes, const EarlierRelease&
     };
     for (std::size_t i = 0; i < pairs.files.size(); ++i)
         if (is_unwanted(pairs.files[i].entry)) pairs.same[i].reset();
-    std::vector<bool> intact;
-    for (std::size_t i = 0; i < pairs.older.size(); ++i)
-        intact.push_back(earlier.verified->is_unchanged(i, pairs.older[i].on_disk));
+    std::vector<std::uint8_t> intact(pairs.older.size());
+    for_each_index(intact.size(), [&](std::size_t i) {
+        intact[i] = earlier.verified->is_unchanged(i, pairs.older[i].on_disk);
+    });
     for (std::optional<std::size_t>& older : pairs.same)
-        if (older && !intact[*older]) older.reset();
-    SharedFiles shared{pairs.manifest, pairs.known_pieces(), {}, std::ranges::count(intact, false) == 0};
+        if (older && intact[*older] == 0) older.reset();
+    SharedFiles shared{pairs.manifest, pairs.known_pieces(), {}, !std::ranges::contains(intact, 0)};
     shared.linked = link_files(pairs, shared.pieces, earlier, is_there(to), progress);
     shared.rest.files.clear();
     for (std::size_t i = 0; i < pairs.files.size(); ++i) {
@@ -250,16 +252,18 @@ bool have_same_stamps(const std::vector<StampedFile>& files) {
 }
 
 void require_same_stamps(const std::vector<StampedFile>& files) {
-    for (const StampedFile& file : files)
-        if (content_stamp(file.path) != file.stamp) throw changed_while_shared(file.path);
+    for_each_index(files.size(), [&](std::size_t at) {
+        if (content_stamp(files[at].path) != files[at].stamp) throw changed_while_shared(files[at].path);
+    });
 }
 
 std::vector<bool> verify_source(const std::string& manifest_bytes, const EarlierRelease& earlier,
                                 const fs::path& root, const manifest::CreateProgressFunction& progress) {
     FilePairs pairs(manifest_bytes, root, earlier);
-    for (std::size_t i = 0; i < pairs.files.size(); ++i)
+    for_each_index(pairs.files.size(), [&](std::size_t i) {
         if (pairs.same[i] && !earlier.verified->is_unchanged(*pairs.same[i], pairs.files[i].on_disk))
             pairs.same[i].reset();
+    });
     return good_pieces(manifest_bytes, pairs.manifest, root, progress, pairs.known_pieces());
 }
 

@@ -63,6 +63,14 @@ class SharedFiles(ClipCase):
         self.wait_for_error("has changed")
         self.assertLess(bytes_read(self.publisher) - read, CLIP)
 
+    def test_a_file_that_has_become_a_key_is_refused_among_unchanged_ones(self):
+        key = (self.folder / "camera.key").read_bytes()
+        self.record("notes", size=len(key))
+        time.sleep(0.05)  # newer files are not recorded
+        self.publish_tree(self.clips)
+        overwrite_unnoticed(self.clips / "notes", key)
+        self.assertIn("notes: contains a secret key", self.publish_tree(self.clips, code=2))
+
     def test_with_place_copy_no_file_has_a_second_link_and_only_changes_are_downloaded(self):
         self.first_release("--place", "copy")
         self.host.daemon.stop()
