@@ -83,6 +83,13 @@ void Replacement::survey(ScannedEntry scan) {
     existed_ = existed_ || (!place_.fill && scan.status().mode != 0);
     survey_ = {};
     survey_ = survey_tree(place_, std::move(scan), listing_, rules_, record_, [this] { step(); });
+    // Other repositories use these files too, so they keep their attributes.
+    for (const std::string& path : survey_.shared_blobs) {
+        ListedEntry& entry = listing_.at(path);
+        const EntryStatus& blob = survey_.present[entry.number].value();
+        entry.mode = blob.mode & kSentModeBits;
+        entry.modified_ns = blob.stamp.modified_ns;
+    }
 }
 
 void Replacement::compare(const std::string& manifest_bytes, const manifest::CreateProgressFunction& progress,

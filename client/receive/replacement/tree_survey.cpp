@@ -76,6 +76,19 @@ class Surveyor {
         return status.owner != ::geteuid() && ::access(directory.c_str(), W_OK) != 0 && errno == EACCES;
     }
 
+    /// huggingface_hub keeps a large file in CACHE/blobs/XX/HASH, and links REPOSITORY/blobs/ETAG to it.
+    [[nodiscard]] std::optional<EntryStatus> shared_blob(const std::string& path) const {
+        constexpr std::string_view kBlobs = "../../blobs/";
+        if (!place_.fill || parent_of(path) != "blobs") return std::nullopt;
+        std::error_code gone;
+        const std::string text = std::filesystem::read_symlink(root_ / path, gone);
+        const auto status = link_status(root_ / "blobs" / text);
+        const bool is_shared = text.starts_with(kBlobs) && !text.substr(kBlobs.size()).contains("..") &&
+                               link_status(root_ / "../blobs/.huggingface-shared-blobs");
+        if (!is_shared || !status || !S_ISREG(status->st_mode)) return std::nullopt;
+        return *status;
+    }
+
     Result keep(const std::string& path) {
         survey_.kept.insert(path);
         return Result::kKept;
@@ -91,6 +104,13 @@ class Surveyor {
         const bool replaced = listed && entry->type == type;
         if (replaced) survey_.present[entry->number] = status;
         if (replaced && type != S_IFDIR) return Result::kOutgoing;
+        if (const auto blob =
+                listed && entry->type == S_IFREG && type == S_IFLNK ? shared_blob(path) : std::nullopt) {
+            survey_.present[entry->number] = blob;
+            survey_.shared_blobs.push_back(path);
+            survey_.disposable.add(path, status);
+            return Result::kOutgoing;
+        }
         const std::filesystem::path on_disk = path_below(root_, path);
         const bool can_stay = !listed && !in_conflict;
         if (!listed && !is_selected(path, type)) {

@@ -24,6 +24,8 @@ struct TreeSurvey {
     Paths kept;    ///< entries that are not touched, nor is anything below them
     Paths merged;  ///< the directories above those; they stay too, and receive the new entries
     PresentEntries present;
+    /// Files of a Hugging Face cache that are links to its shared blobs. `present` describes those blobs.
+    std::vector<std::string> shared_blobs;
 
     std::vector<std::string> moved;    ///< extra entries that must survive
     std::vector<std::string> deleted;  ///< extra entries that need not

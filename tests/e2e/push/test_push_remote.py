@@ -112,6 +112,29 @@ class FromHub(RemoteCase):
         self.assert_has(repository / "snapshots" / second, {name: self.files[name] for name in ("config.json", "copy.bin", "model.bin")})
         self.assertEqual(self.hub.body_bytes, self.size - MIB + 2)
 
+    def test_the_shared_blobs_of_a_hub_cache_stay_unless_they_are_damaged(self):
+        self.push("a", "--hf-cache")
+        repository = self.out("a") / "models--org--model"
+        link = (repository / "snapshots" / self.commit / "model.bin").resolve()
+        shared = self.out("a") / "blobs/ab" / ("ab" * 32)
+        shared.parent.mkdir(parents=True)
+        (self.out("a") / "blobs/.huggingface-shared-blobs").write_text("1")
+        shared.write_bytes(link.read_bytes())
+        shared.chmod(0o444)
+        link.unlink()
+        link.symlink_to(f"../../blobs/ab/{shared.name}")
+        before = shared.stat()
+        self.assertIn("up to date", self.push("a", "--hf-cache").stdout)
+        second = self.upload({"config.json": b"[]"})
+        self.assertLess(by_host(self.push("a,b", "--hf-cache", "--json"), "host_done", "downloaded")["a"], MIB // 2)
+        self.assertEqual((link.is_symlink(), shared.stat().st_ctime_ns), (True, before.st_ctime_ns))
+        self.assert_has(repository / "snapshots" / second)
+        shared.chmod(0o644)
+        shared.write_bytes(bytes(MIB))
+        self.push("a", "--hf-cache")
+        self.assert_has(repository / "snapshots" / second)
+        self.assertEqual((shared.read_bytes() == bytes(MIB), list(self.out("a").rglob("*.extra"))), (True, []))
+
     def test_the_hub_cache_gets_the_whole_tree_of_a_commit_or_none(self):
         def tree(host):
             return self.out(host) / f"models--org--model/trees/{self.commit}.json"
