@@ -1,5 +1,7 @@
 #pragma once
 
+#include <netinet/tcp.h>
+
 #include <boost/asio/error.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -36,8 +38,16 @@ class TlsStream {
 
     template <class Handler>
     void async_handshake(Handler&& handler) {
+        auto acknowledge = [this, next = std::forward<Handler>(handler)](error_code error,
+                                                                         std::size_t bytes) {
+            // Nothing answers the handshake's last message. A client with Nagle's algorithm, such as
+            // libtorrent, would hold its request until the delayed acknowledgement, for 40 ms.
+            const int on = 1;
+            ::setsockopt(stream_.next_layer().native_handle(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
+            next(error, bytes);
+        };
         stream_.async_handshake(boost::asio::ssl::stream_base::server, boost::asio::buffer(received_),
-                                std::forward<Handler>(handler));
+                                std::move(acknowledge));
     }
     template <class Handler>
     void async_read(boost::asio::mutable_buffer buffer, Handler&& handler) {
