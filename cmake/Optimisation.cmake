@@ -2,7 +2,7 @@
 # do not compile the programs again. Include this file after the targets are defined.
 
 # Code that runs for each block of content, or for each announce, keeps -O2.
-set(data_path portable_launcher shoal_chunks shoal_common shoal_disk shoal_hashing shoal_http shoal_policy shoal_reuse
+set(data_path portable_launcher shoal_chunks shoal_common shoal_disk shoal_hashing shoal_http shoal_mirror shoal_policy shoal_reuse
   shoal_session_plugins shoal_session_private shoal_tracker_web)
 # g++ inlines what runs for each peer of an announce only with -O3.
 set(announce_path shoal_tracker_access shoal_tracker_desk shoal_tracker_protocol shoal_tracker_swarm shoal_tracker_udp)

@@ -6,6 +6,7 @@ add_library(shoal_mirror STATIC
   cache/blob_cache.cpp
   cache/blob_directory.cpp
   cache/blob_file.cpp
+  cache/blob_handle.cpp
   cache/blob_id.cpp
   cache/blob_supply.cpp
   cache/cache_entry.cpp

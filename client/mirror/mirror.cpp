@@ -5,11 +5,14 @@
 #include "client/mirror/web/routes.hpp"
 #include "common/base/log.hpp"
 #include "common/base/time_of_day.hpp"
+#include "common/http/next_request.hpp"
 #include "common/metrics/page.hpp"
 #include "common/text/url_secrets.hpp"
 
 namespace shoal::mirror {
 namespace {
+
+constexpr std::size_t kMaxRequests = 512;
 
 bool is_containerd_pull(const Exchange& client) {
     return client.status() == 200 && client.path.contains("/manifests/") && client.is_containerd();
@@ -38,8 +41,7 @@ http::ServerOptions Mirror::server_options() const {
             return;
         response.status = 405;
         response.content_type = "application/xml";
-        response.body = s3_error_document("MethodNotAllowed",
-                                          "shoal mirror: the mirror is read-only: write to the store itself");
+        response.body = s3_error_document("MethodNotAllowed", fmt::format("shoal mirror: {}", kReadOnly));
     };
     return server;
 }
@@ -76,7 +78,6 @@ void Mirror::stop() {
 }
 
 void Mirror::accept(const http::Request& request, http::Response& response) {
-    constexpr std::size_t kMaxRequests = 512;
     if (const IpAddress& sender = request.remote.address; !clients_.allows(sender, interface_towards)) {
         response.status = 403;
         response.body = fmt::format(
@@ -93,21 +94,37 @@ void Mirror::accept(const http::Request& request, http::Response& response) {
         response.headers.emplace_back("Retry-After", "1");
         response.body = "503: the mirror has too many requests\n";
     } else {
-        response.take_over = [this, client = std::make_shared<Exchange>(request, stopping_),
-                              remote = request.remote](FileDescriptor socket) {
-            client->attach(std::move(socket));
-            try {
-                ++running_;
-                const std::shared_ptr<void> counted(nullptr, [this](void*) { --running_; });
-                start_task(requests_, "mirror request", [this, client, remote, counted] {
-                    serve(*client);
-                    last_response_ = std::chrono::steady_clock::now();
-                    if (auto idle = client->take_idle_socket()) server_.take_back(std::move(*idle), remote);
-                });
-            } catch (const std::system_error& failure) {
-                log::error("the mirror cannot start a thread", {{"why", failure.what()}});
-            }
+        response.take_over =
+            [this, client = std::make_shared<Exchange>(request, stopping_)](FileDescriptor socket) {
+                client->attach(std::move(socket));
+                try {
+                    ++running_;
+                    const std::shared_ptr<void> counted(nullptr, [this](void*) { --running_; });
+                    start_task(requests_, "mirror request",
+                               [this, client, counted] { serve_connection(client); });
+                } catch (const std::system_error& failure) {
+                    log::error("the mirror cannot start a thread", {{"why", failure.what()}});
+                }
+            };
+    }
+}
+
+void Mirror::serve_connection(std::shared_ptr<Exchange> client) {
+    constexpr std::chrono::milliseconds kNextRequestWait{20};
+    while (true) {
+        serve(*client);
+        last_response_ = std::chrono::steady_clock::now();
+        std::optional<FileDescriptor> idle = client->take_idle_socket();
+        if (!idle) return;
+        const Endpoint remote = client->remote;
+        const auto take = [&](const http::Request& request) {
+            client = admits_(request) ? std::make_shared<Exchange>(request, stopping_) : nullptr;
+            return client != nullptr;
         };
+        if (stopping_ || running_ > kMaxRequests / 2 ||
+            !http::take_next_request(idle->get(), remote, kNextRequestWait, take))
+            return server_.take_back(*std::move(idle), remote);
+        client->attach(*std::move(idle));
     }
 }
 
@@ -144,7 +161,8 @@ void Mirror::report_failure(const Exchange& client, std::optional<Cause> cause, 
 }
 
 BlobHandle Mirror::open(const RemoteBlob& remote, bool only_cached) {
-    BlobHandle handle;
+    BlobHandle handle = cache_.open_again(remote.id);
+    if (handle.file) return handle;
     const auto in_cache = [&] {
         const TimePoint now = std::chrono::steady_clock::now();
         if (!only_cached || cache_.has_complete(remote.id, now)) handle = cache_.open(remote, now);

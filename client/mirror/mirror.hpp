@@ -48,6 +48,8 @@ class Mirror final : public daemon::MirrorControl {
   private:
     [[nodiscard]] http::ServerOptions server_options() const;
     void accept(const http::Request& request, http::Response& response);
+    /// Answers a request, and those that follow at once on its connection.
+    void serve_connection(std::shared_ptr<Exchange> client);
     void serve(Exchange& client);
     /// Throws HttpError if the daemon is stopping.
     BlobHandle open(const RemoteBlob& remote, bool only_cached);

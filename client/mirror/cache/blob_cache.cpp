@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::size_t kMaxBlobs = 20'000;
 constexpr std::size_t kMaxDownloads = 256;  // each has up to two threads
+constexpr std::size_t kMaxOpened = 256;     // each has an open file
 
 }  // namespace
 
@@ -62,7 +63,22 @@ BlobHandle BlobCache::open(const RemoteBlob& remote, TimePoint now) {
         keys_[entry.torrent()] = key;
         active_.insert(key);
     });
+    const Lock lock(mutex_);
+    opened_.erase(key);
+    if (handle.check && opened_.size() < kMaxOpened)
+        opened_[key] = {remote.id, handle.file, handle.pin, handle.check};
     return handle;
+}
+
+BlobHandle BlobCache::open_again(const BlobId& id) const {
+    Lock lock(mutex_);
+    const auto found = opened_.find(id.key());
+    if (found == opened_.end() || found->second.id != id) return {};
+    BlobHandle handle{found->second.file, found->second.pin.lock(), true, found->second.check};
+    lock.unlock();
+    const bool is_usable = handle.pin && !handle.check->found_damage() && handle.file->is_unchanged() &&
+                           context_.sent.of(id).empty();
+    return is_usable ? handle : BlobHandle();
 }
 
 void BlobCache::update_limit() {
@@ -168,6 +184,10 @@ void BlobCache::erase(const std::string& key) {
     if (!node) return;
     active_.erase(key);
     keys_.erase(node.mapped().torrent());
+    {
+        const Lock lock(mutex_);
+        opened_.erase(key);
+    }
     node.mapped().remove();
 }
 
@@ -189,6 +209,8 @@ void BlobCache::work(TimePoint now) {
     next_check_ = now + std::chrono::seconds(1);
     check_some_files();
     shrink();
+    const Lock lock(mutex_);
+    opened_.clear();
 }
 
 void BlobCache::advance(const std::string& key, TimePoint now) {

@@ -22,6 +22,9 @@ class BlobCache {
     void load();
     /// Returns an empty handle if the blob does not fit or the disk fails.
     BlobHandle open(const RemoteBlob& remote, TimePoint now);
+    /// For any thread: returns what open() has returned for a verified blob within the last second, or an
+    /// empty handle.
+    [[nodiscard]] BlobHandle open_again(const BlobId& id) const;
     daemon::BlobRemoval remove(const std::string& digest);
     [[nodiscard]] bool has_complete(const BlobId& id, TimePoint now);
     [[nodiscard]] std::vector<daemon::AuditItem> audit_items();
@@ -64,6 +67,15 @@ class BlobCache {
     TimePoint last_work_{};
     TimePoint next_check_{};
     std::string last_checked_;
+
+    struct Opened {
+        BlobId id;
+        std::shared_ptr<BlobFile> file;
+        std::weak_ptr<void> pin;
+        std::shared_ptr<RangeCheck> check;
+    };
+    mutable Mutex mutex_;
+    std::map<std::string, Opened> opened_ SHOAL_GUARDED_BY(mutex_);
 };
 
 }  // namespace shoal::mirror

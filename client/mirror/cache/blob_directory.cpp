@@ -117,7 +117,7 @@ std::string BlobDirectory::find_damage(const std::stop_token& stop) const {
         client::PieceChecksums checksums(id.pieces(), read_checksums());
         std::string bytes;
         for (std::uint32_t piece = 0; piece < id.pieces() && !stop.stop_requested(); ++piece)
-            if (!read_intact_piece(file.get(), id, piece, checksums, bytes))
+            if (read_intact_piece(file.get(), id, piece, checksums, bytes).empty())
                 return content + " does not match its checksums";
         return {};
     }

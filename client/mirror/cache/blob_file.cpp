@@ -16,9 +16,9 @@ BlobFile::BlobFile(BlobId id, FileDescriptor file, Start start, SentPrefixes& se
     : id_(std::move(id)),
       file_(std::move(file)),
       written_(std::make_shared<client::WrittenFiles>(1, remote)),
-      verifier_(id_, sent),
       stored_(id_.pieces(), start != Start::kEmpty),
       first_missing_(start == Start::kEmpty ? 0 : id_.pieces()) {
+    if (!id_.is_segment()) verifier_.emplace(id_, sent);
     written_->reset(0, stamp_of_open_file(file_.get()));
     if (start == Start::kVerified) progress_ = {State::kVerified, id_.size};
 }
@@ -70,33 +70,38 @@ void BlobFile::check_pieces(client::PieceChecksums& checksums) {
     std::string bytes;
     for (std::uint32_t piece = 0; piece < id_.pieces(); ++piece) {
         if (progress().state != State::kHashing) return;
-        if (read_intact_piece(file_.get(), id_, piece, checksums, bytes)) set_stored(piece);
+        if (!read_intact_piece(file_.get(), id_, piece, checksums, bytes).empty()) set_stored(piece);
     }
     damaged_ = first_missing() < id_.pieces();
 }
 
-std::uint64_t BlobFile::await_bytes() {
+std::uint64_t BlobFile::await_bytes(std::uint64_t position) {
     Lock lock(mutex_);
-    progress_.hashed = verifier_.position();
+    progress_.hashed = position;
     changed_.notify_all();
-    while (!abandoned_ && id_.offset_of(first_missing_) == progress_.hashed) changed_.wait(lock);
-    return abandoned_ ? 0 : id_.offset_of(first_missing_) - progress_.hashed;
+    while (!abandoned_ && id_.offset_of(first_missing_) == position) changed_.wait(lock);
+    return abandoned_ ? 0 : id_.offset_of(first_missing_) - position;
 }
 
 BlobFile::State BlobFile::hash_all() {
-    std::vector<char> buffer(std::min<std::uint64_t>(id_.size, 1 << 20));
-    while (verifier_.position() < id_.size) {
-        const std::size_t count = std::min<std::uint64_t>(await_bytes(), buffer.size());
+    // A segment has no digest, so only its pieces are awaited.
+    const bool has_digest = verifier_.has_value();
+    std::vector<char> buffer(has_digest ? std::min<std::uint64_t>(id_.size, 1 << 20) : 0);
+    for (std::uint64_t position = 0, count = 0; position < id_.size; position += count) {
+        count = await_bytes(position);
         if (count == 0) return State::kAbandoned;
-        const ssize_t got = id_.is_segment() ? static_cast<ssize_t>(count)
-                                             : ::pread(file_.get(), buffer.data(), count,
-                                                       static_cast<off_t>(verifier_.position()));
-        if (got <= 0) throw file_error(id_.file_name(), got < 0 ? errno : ENODATA);
+        if (has_digest) {
+            const ssize_t got =
+                ::pread(file_.get(), buffer.data(), std::min<std::uint64_t>(count, buffer.size()),
+                        static_cast<off_t>(position));
+            if (got <= 0) throw file_error(id_.file_name(), got < 0 ? errno : ENODATA);
+            count = static_cast<std::uint64_t>(got);
+        }
         if (!is_unchanged())
             throw Error(ExitCode::kMismatch, id_.file_name(), "was changed by another program");
-        verifier_.update({buffer.data(), static_cast<std::size_t>(got)});
+        if (verifier_) verifier_->update({buffer.data(), count});
     }
-    return verifier_.finish() ? State::kVerified : State::kMismatch;
+    return !verifier_ || verifier_->finish() ? State::kVerified : State::kMismatch;
 }
 
 BlobFile::State BlobFile::verify(const std::function<void(State)>& on_end) {
@@ -108,7 +113,8 @@ BlobFile::State BlobFile::verify(const std::function<void(State)>& on_end) {
     }
     on_end(state);
     const Lock lock(mutex_);
-    progress_ = {state, verifier_.position()};
+    progress_.state = state;
+    if (verifier_) progress_.hashed = verifier_->position();
     changed_.notify_all();
     return state;
 }

@@ -63,17 +63,17 @@ class BlobFile {
     /// Waits until more than `hashed` bytes are hashed, the state is final, or the deadline has passed.
     Progress wait(std::uint64_t hashed, std::chrono::steady_clock::time_point deadline);
     /// In the state kAbandoned, a copy of this continues with bytes from elsewhere.
-    [[nodiscard]] const Verifier& verifier() const { return verifier_; }
+    [[nodiscard]] const Verifier& verifier() const { return verifier_.value(); }
 
   private:
     /// Publishes the position, and waits for more stored bytes. Returns their number, or 0 after abandon().
-    std::uint64_t await_bytes();
+    std::uint64_t await_bytes(std::uint64_t position);
     State hash_all();
 
     const BlobId id_;
     const FileDescriptor file_;
     const std::shared_ptr<client::WrittenFiles> written_;
-    Verifier verifier_;
+    std::optional<Verifier> verifier_;  ///< a segment has none
     std::atomic<bool> damaged_ = false;
 
     mutable Mutex mutex_;

@@ -51,17 +51,10 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
     if (supply_) supply_->set_remote(remote);
     const bool is_verified =
         directory_.id.is_segment() ? is_complete() : verified_at_ && now - *verified_at_ < kVerifiedFor;
-    if (!file_ && is_verified && context_.sent.of(directory_.id).empty() &&
-        !reader_found_damage_->exchange(false)) {
-        const auto file = std::make_shared<BlobFile>(directory_.id, directory_.open(),
-                                                     BlobFile::Start::kVerified, context_.sent);
-        return {file, pin_, true,
-                [file, check = check_, found = reader_found_damage_](std::uint64_t begin, std::uint64_t end) {
-                    const std::string_view bytes = check->read(file->descriptor(), begin, end);
-                    if (bytes.empty()) *found = true;
-                    return bytes;
-                }};
-    }
+    if (!file_ && is_verified && context_.sent.of(directory_.id).empty() && !check_->found_damage())
+        return {std::make_shared<BlobFile>(directory_.id, directory_.open(), BlobFile::Start::kVerified,
+                                           context_.sent),
+                pin_, true, check_};
     remote_ = remote;
     if (!file_) start_verifying();
     if (!is_complete() && !supply_) start_download(now);
@@ -102,6 +95,7 @@ void CacheEntry::start_repair(TimePoint now) {
 
 void CacheEntry::start_verifying() {
     using State = BlobFile::State;
+    check_->forget_damage();
     file_ = std::make_shared<BlobFile>(directory_.id, directory_.open(), BlobFile::Start::kEmpty,
                                        context_.sent, reports_errors_late(directory_.path));
     // A blob of an earlier version gets its checksums now.

@@ -1,26 +1,14 @@
 #pragma once
 
-#include <atomic>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "client/mirror/cache/blob_directory.hpp"
+#include "client/mirror/cache/blob_handle.hpp"
 #include "client/mirror/cache/blob_supply.hpp"
-#include "client/mirror/cache/range_check.hpp"
 
 namespace shoal::mirror {
-
-/// One response's access to a blob in the cache.
-struct BlobHandle {
-    std::shared_ptr<BlobFile> file;  ///< null if the blob is not cached
-    std::shared_ptr<void> pin;       ///< prevents the eviction of the blob
-    bool hit = false;                ///< the blob was complete before the request
-    /// If it is set, the blob is not being verified, and only what this returns may be sent. See
-    /// RangeCheck::read().
-    std::function<std::string_view(std::uint64_t begin, std::uint64_t end)> read{};
-};
 
 /// One blob in the cache and in the session. For the main thread; the functions throw Error.
 class CacheEntry {
@@ -76,7 +64,6 @@ class CacheEntry {
         directory_.id.pieces(), is_complete() ? directory_.read_checksums() : "");
     const std::shared_ptr<RangeCheck> check_ = std::make_shared<RangeCheck>(directory_.id, checksums_);
     std::optional<TimePoint> verified_at_;
-    std::shared_ptr<std::atomic<bool>> reader_found_damage_ = std::make_shared<std::atomic<bool>>(false);
     const std::shared_ptr<void> pin_ = std::make_shared<char>();
     /// The verifying thread writes this before it publishes its result.
     const std::shared_ptr<std::string> verified_stamp_ = std::make_shared<std::string>();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <string>
@@ -11,9 +12,11 @@
 
 namespace shoal::mirror {
 
-/// Reads one piece into `bytes`, and returns whether it has its checksum.
-bool read_intact_piece(int file, const BlobId& id, std::uint32_t piece, client::PieceChecksums& checksums,
-                       std::string& bytes);
+/// Returns the bytes, which are in `buffer`, or none if they cannot all be read.
+std::string_view read_range(int file, std::uint64_t begin, std::uint64_t end, std::string& buffer);
+/// The same for one piece, which must have its checksum.
+std::string_view read_intact_piece(int file, const BlobId& id, std::uint32_t piece,
+                                   client::PieceChecksums& checksums, std::string& buffer);
 
 /// Finds damage in the ranges of a complete blob. The first check of a piece compares all of it with its
 /// checksum. Later ones read only the blocks of their range, and use a faster hash. For any thread.
@@ -22,15 +25,24 @@ class RangeCheck {
     RangeCheck(BlobId id, std::shared_ptr<client::PieceChecksums> checksums)
         : id_(std::move(id)), checksums_(std::move(checksums)) {}
 
-    /// Returns the bytes of a range within one piece, or none if they are damaged. They are valid until this
-    /// thread's next call.
-    std::string_view read(int file, std::uint64_t begin, std::uint64_t end);
+    /// Returns the bytes from `begin` up to `end` or to the end of a piece, or none if they are damaged.
+    std::string_view read(int file, std::uint64_t begin, std::uint64_t end, std::string& buffer);
+    /// Whether read() has found damage since the last call of forget_damage().
+    [[nodiscard]] bool found_damage() const { return found_damage_; }
+    void forget_damage() { found_damage_ = false; }
 
   private:
+    using Hashes = std::vector<std::uint32_t>;
+
+    /// Returns null if the piece is damaged. The hashes never change.
+    const Hashes* hashes_of(int file, std::uint32_t piece, std::string& buffer);
+
     const BlobId id_;
+    const std::uint64_t piece_size_ = id_.piece_size();
     const std::shared_ptr<client::PieceChecksums> checksums_;
+    std::atomic<bool> found_damage_ = false;
     Mutex mutex_;
-    std::map<std::uint32_t, std::vector<std::uint32_t>> block_hashes_ SHOAL_GUARDED_BY(mutex_);  ///< by piece
+    std::map<std::uint32_t, Hashes> block_hashes_ SHOAL_GUARDED_BY(mutex_);  ///< by piece
 };
 
 }  // namespace shoal::mirror

@@ -3,18 +3,19 @@
 namespace shoal::mirror {
 
 Verifier::Verifier(BlobId blob, SentPrefixes& sent)
-    : blob_(std::move(blob)), sent_(sent), earlier_(sent.of(blob_)) {
-    if (!blob_.is_segment()) digester_.emplace(kind_of(blob_.digest), blob_.size);
-}
+    : blob_(std::move(blob)),
+      sent_(sent),
+      digester_(kind_of(blob_.digest), blob_.size),
+      earlier_(sent.of(blob_)) {}
 
 void Verifier::hash(std::string_view bytes) {
-    if (digester_) digester_->add(bytes);
+    digester_.add(bytes);
     position_ += bytes.size();
 }
 
 Prefix Verifier::prefix() const {
     return {position_,
-            sources::FileDigester(digester_.value()).finish().substr(0, 64)};  // it has to fit in a file name
+            sources::FileDigester(digester_).finish().substr(0, 64)};  // it has to fit in a file name
 }
 
 void Verifier::update(std::string_view bytes) {
@@ -26,14 +27,12 @@ void Verifier::update(std::string_view bytes) {
         compared_.emplace_back(earlier, earlier == prefix());
     }
     hash(bytes);
-    if (!digester_) return;
     const Prefix before = std::exchange(recorded_, prefix());
     sent_.replace(blob_, before, recorded_);
 }
 
 bool Verifier::finish() {
-    if (!digester_) return position_ == blob_.size;
-    const bool right = position_ == blob_.size && blob_.digest.ends_with(':' + digester_->finish());
+    const bool right = position_ == blob_.size && blob_.digest.ends_with(':' + digester_.finish());
     if (!right) compared_.clear();
     compared_.emplace_back(recorded_, right);
     for (const auto& [sent, good] : compared_)

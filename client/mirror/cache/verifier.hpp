@@ -1,6 +1,5 @@
 #pragma once
 
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -26,7 +25,7 @@ class Verifier {
 
     BlobId blob_;
     SentPrefixes& sent_;
-    std::optional<sources::FileDigester> digester_;  ///< a segment has none, and its bytes are only counted
+    sources::FileDigester digester_;
     std::uint64_t position_ = 0;
     Prefix recorded_;
     std::set<Prefix> earlier_;                       ///< those that end after the position

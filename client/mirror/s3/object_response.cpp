@@ -1,7 +1,6 @@
 #include "client/mirror/s3/object_response.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 
@@ -12,14 +11,6 @@ namespace {
 
 /// Each segment needs connections of its own, which must cost little beside its transfer.
 constexpr std::uint64_t kSegmentBytes = 256 << 20;
-
-/// Returns nothing if another program has changed the file.
-std::string_view read_unchanged(const BlobFile& file, std::uint64_t begin, std::uint64_t end) {
-    thread_local std::string bytes;
-    bytes.resize(end - begin);
-    const ssize_t count = ::pread(file.descriptor(), bytes.data(), bytes.size(), static_cast<off_t>(begin));
-    return count == std::ssize(bytes) && file.is_unchanged() ? bytes : std::string_view();
-}
 
 }  // namespace
 
@@ -68,25 +59,23 @@ bool ObjectResponse::send_piece(const Segment& segment) {
     const BlobId& id = segment.remote.id;
     const std::uint64_t begin = position_ - segment.remote.offset;
     const auto piece = static_cast<std::uint32_t>(begin / id.piece_size());
-    const std::uint64_t end = std::min(id.offset_of(piece + 1), segment.end - segment.remote.offset);
+    // A complete segment has no piece to wait for.
+    const std::uint64_t step = handle.check ? begin + kSegmentBytes / 16 : id.offset_of(piece + 1);
+    const std::uint64_t end = std::min(step, segment.end - segment.remote.offset);
     std::optional<bool> has_arrived;
     while (!(has_arrived =
                  handle.file->await_piece(piece, std::chrono::steady_clock::now() + std::chrono::seconds(1))))
         if (client_.is_disconnected()) throw Disconnected();
     if (!*has_arrived) return false;
 
-    // Bytes that are sent from a file could still change on their way, and most clients would not notice.
-    const std::string_view bytes =
-        handle.read ? handle.read(begin, end) : read_unchanged(*handle.file, begin, end);
-    if (bytes.empty()) return false;
-    if (handle.hit) counters_.cache_bytes += bytes.size();
-    send_bytes(bytes);
-    return true;
+    return handle.read(begin, end, counters_, std::bind_front(&ObjectResponse::send_bytes, this)) == end;
 }
 
 void ObjectResponse::send_bytes(std::string_view bytes) {
-    if (!client_.has_begun()) client_.send_head(status_, range_.end - range_.begin);
-    client_.send(bytes);
+    if (client_.has_begun())
+        client_.send(bytes);
+    else
+        client_.send_head(status_, range_.end - range_.begin, bytes);
     position_ += bytes.size();
 }
 

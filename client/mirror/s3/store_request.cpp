@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <set>
 #include <sstream>
 
@@ -20,14 +21,9 @@ namespace {
 using Fields = std::map<std::string, std::string>;
 using Names = std::set<std::string_view>;
 
-Fields parse_query(std::string query) {
-    std::ranges::replace(query, '+', ' ');
-    Fields fields;
-    for (std::string_view pair : split_at(query, '&')) {
-        const std::string name = percent_decoded(take_until(pair, '=')).value_or("");
-        if (!name.empty()) fields[name] = percent_decoded(pair).value_or("");
-    }
-    return fields;
+/// The last field of each name counts.
+Fields query_fields(const Exchange& client) {
+    return {std::from_range, parse_query(client.query) | std::views::reverse};
 }
 
 std::string canonical_query(const Fields& fields) {
@@ -53,6 +49,10 @@ bool is_below(const std::string& path, const std::string& prefix, bool is_listin
     return prefix.empty() || path.starts_with(prefix + '/') || (!is_listing && path == prefix);
 }
 
+std::string prefix_url(const sources::S3Object& prefix) {
+    return fmt::format("s3://{}/{}{}", prefix.bucket, prefix.key, prefix.key.empty() ? "" : "/");
+}
+
 /// Returns Credential, SignedHeaders and Signature.
 Fields parse_authorization(std::string_view header) {
     Fields fields;
@@ -73,12 +73,11 @@ HttpError s3_refusal(Exchange& client, long status, const char* code, const std:
 
 StoreRequest::StoreRequest(Exchange& client, const std::vector<sources::S3Object>& prefixes) {
     if (client.method != "GET" && client.method != "HEAD")
-        throw s3_refusal(client, 405, "MethodNotAllowed",
-                         "the mirror is read-only: write to the store itself");
+        throw s3_refusal(client, 405, "MethodNotAllowed", kReadOnly);
     std::string_view path = std::string_view(client.path).substr(1);
     object.bucket = take_until(path, '/');
     object.key = percent_decoded(path).value_or("");
-    Fields fields = parse_query(client.query);
+    Fields fields = query_fields(client);
     std::erase_if(fields, [](const auto& one) {
         return one.first == "x-id" || lower_case(one.first).starts_with("x-amz-");
     });
@@ -91,24 +90,23 @@ StoreRequest::StoreRequest(Exchange& client, const std::vector<sources::S3Object
     // Some stores resolve dots, which would lead out of the prefix.
     if (!is_plain_path(client.path) || !is_plain_path('/' + percent_encoded(asked, "/")))
         throw s3_refusal(client, 400, "InvalidURI", "a key must not have . or .. between slashes");
-    std::vector<std::string> served;
-    bool is_served = false;
-    for (const sources::S3Object& prefix : prefixes) {
-        served.push_back(
-            fmt::format("s3://{}/{}{}", prefix.bucket, prefix.key, prefix.key.empty() ? "" : "/"));
-        is_served = is_served || (prefix.bucket == object.bucket &&
-                                  (is_about_bucket || is_below(asked, prefix.key, object.key.empty())));
-    }
-    if (!is_served)
+    const auto covers = [&](const sources::S3Object& prefix) {
+        return prefix.bucket == object.bucket &&
+               (is_about_bucket || is_below(asked, prefix.key, object.key.empty()));
+    };
+    if (std::ranges::none_of(prefixes, covers))
         throw s3_refusal(client, 403, "AccessDenied",
-                         fmt::format("it serves only {}", fmt::join(served, ", ")));
+                         fmt::format("the mirror serves only {}",
+                                     fmt::join(prefixes | std::views::transform(prefix_url), ", ")));
     for (const auto& [name, value] : fields)
         if (!is_about_bucket && !is_allowed_parameter(name, !object.key.empty()))
             throw s3_refusal(client, 501, "NotImplemented",
-                             fmt::format("it serves only listings and objects, not ?{}", name));
+                             fmt::format("the mirror serves only listings and objects, not ?{}", name));
 
     is_cacheable =
         client.method == "GET" && !object.key.empty() && fields.size() == fields.count("versionId");
+    // "null" is the version that a bucket without versioning overwrites.
+    has_version_id = fields.contains("versionId") && !Names{"", "null"}.contains(fields.at("versionId"));
     static const Names of_the_client{"x-amz-api-version", "x-amz-content-sha256",
                                      "x-amz-date",        "x-amz-security-token",
                                      "x-amz-te",          "x-amz-user-agent"};
@@ -125,7 +123,7 @@ StoreRequest::StoreRequest(Exchange& client, const std::vector<sources::S3Object
 bool is_signed_with(Exchange& client, const sources::S3Key& key, std::int64_t now) {
     constexpr std::int64_t kMaxSkew = 15 * 60;
     constexpr std::int64_t kMaxPresigned = 7 * 24 * 3600;
-    Fields query = parse_query(client.query);
+    Fields query = query_fields(client);
     Fields given = parse_authorization(client.header("authorization"));
     given["Date"] = client.header("x-amz-date");
     const bool is_presigned = query.contains("X-Amz-Signature");

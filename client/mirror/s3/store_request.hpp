@@ -23,6 +23,7 @@ struct StoreRequest {
     std::vector<std::string> headers;  ///< to pass on, except Range
     bool is_cacheable = false;         ///< it is a GET of an object's plain bytes
     bool is_conditional = false;       ///< other than by If-Match
+    bool has_version_id = false;       ///< its bytes never change
 };
 
 /// Returns whether the client has signed its request with this key, and false for any other key. Throws

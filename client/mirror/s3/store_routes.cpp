@@ -167,7 +167,8 @@ std::optional<fetch::HttpHead> StoreRoutes::describe(Exchange& client, const Sto
     if (const auto found = recent_.find(file.url);
         found != recent_.end() && now < found->second.described_at + kDescribedFor && file.authorize &&
         !request.is_conditional && !client.header("range").empty() &&
-        client.header("if-match") == found->second.head.etag)
+        (client.header("if-match") == found->second.head.etag ||
+         (request.has_version_id && client.header("if-match").empty())))
         return found->second.head;
     lock.unlock();
 

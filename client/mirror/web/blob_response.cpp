@@ -59,12 +59,12 @@ HttpError BlobResponse::mismatch() const {
     return {502, fmt::format("{}: the content does not match {}", request_.remote.source, id_.digest)};
 }
 
-void BlobResponse::begin() {
-    if (client_.has_begun()) return;
+void BlobResponse::send_bytes(std::string_view bytes) {
+    if (client_.has_begun()) return client_.send(bytes);
     if (asked_)
         client_.response_headers["content-range"] =
             fmt::format("bytes {}-{}/{}", range_.begin, range_.end - 1, id_.size);
-    client_.send_head(asked_ ? 206 : 200, range_.end - range_.begin);
+    client_.send_head(asked_ ? 206 : 200, range_.end - range_.begin, bytes);
 }
 
 bool BlobResponse::is_excerpt() const {
@@ -75,11 +75,8 @@ bool BlobResponse::is_excerpt() const {
 }
 
 void BlobResponse::send_excerpt(std::uint64_t end) {
-    const auto take = [this](std::string_view bytes) {
-        begin();
-        client_.send(bytes);
-    };
-    request_.remote.download(position_, end, *context_.counters, take, client_.stopped());
+    request_.remote.download(position_, end, *context_.counters,
+                             std::bind_front(&BlobResponse::send_bytes, this), client_.stopped());
     position_ = end;
 }
 
@@ -89,21 +86,25 @@ void BlobResponse::send(BlobHandle handle) {
     // containerd requests its ranges without an end, and disconnects when it has enough.
     const bool is_part = range_.end < id_.size || (range_.begin > 0 && request_.client_verifies);
     if (!handle.file && (is_excerpt() || is_part)) return send_excerpt(range_.end);
-    const State state = handle.file ? send_from_cache(handle) : State::kAbandoned;
+    if (handle.check) {
+        position_ = handle.read(position_, range_.end, *context_.counters,
+                                std::bind_front(&BlobResponse::send_bytes, this));
+        if (position_ == range_.end) return;
+    }
+    const State state = handle.file && !handle.check ? send_from_cache(handle) : State::kAbandoned;
     if (state == State::kMismatch && position_ > range_.begin) throw mismatch();
     Verifier verifier =
         handle.file && state == State::kAbandoned ? handle.file->verifier() : Verifier(id_, context_.sent);
     handle = {};
     if (state != State::kVerified) send_from_upstream(verifier);
     require_good_prefix(true);
-    begin();
-    client_.send(last_byte_);
+    send_bytes(last_byte_);
 }
 
 void BlobResponse::send_cached(const BlobHandle& handle, std::uint64_t end) {
     if (end <= position_) return;
     if (!handle.file->is_unchanged()) return send_excerpt(end);
-    begin();
+    send_bytes();
     client_.send_file(handle.file->descriptor(), position_, end);
     if (!handle.file->is_unchanged()) {
         context_.sent.replace(id_, {}, SentPrefixes::wrong(id_));
@@ -124,7 +125,7 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
             send_cached(handle, available - kReservedBytes);
         } else if (Clock::now() >= due) {
             if (client_.is_disconnected()) throw Disconnected();
-            begin();
+            send_bytes();
             send_cached(handle, std::min(available, position_ + 1));
         } else {
             continue;
@@ -132,12 +133,6 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
         due = Clock::now() + kKeepAlive;
     }
     if (progress.state == State::kMismatch) return progress.state;
-    for (auto piece = static_cast<std::uint32_t>(position_ / id_.piece_size());
-         handle.read && id_.offset_of(piece) < range_.end; ++piece) {
-        if (handle.read(position_, std::min(id_.offset_of(piece + 1), range_.end)).empty())
-            return State::kAbandoned;
-        send_cached(handle, std::min(id_.offset_of(piece + 1), last));
-    }
     send_cached(handle, std::min(progress.hashed, last));
     if (progress.hashed > last) {
         last_byte_.resize(1);
@@ -166,7 +161,7 @@ void BlobResponse::send_from_upstream(Verifier& verifier) {
             ++context_.counters->digest_failures;
             throw mismatch();
         }
-        begin();
+        send_bytes();
         if (const std::uint64_t end = std::min(verifier.position(), last); end > position_) {
             client_.send(std::string_view(batch).substr(position_ - offset, end - position_));
             position_ = end;

@@ -46,7 +46,8 @@ class BlobResponse {
     void send_from_upstream(Verifier& verifier);
     void send_excerpt(std::uint64_t end);
     void send_cached(const BlobHandle& handle, std::uint64_t end);
-    void begin();
+    /// Sends the head unless that has been done, and then these bytes.
+    void send_bytes(std::string_view bytes = {});
     /// Throws unless the client may combine this range with the bytes that it has.
     /// @param verified  the blob is verified, so no prefix should be undecided
     void require_good_prefix(bool verified) const;

@@ -20,13 +20,23 @@
 namespace shoal::mirror {
 namespace {
 
-std::string field_of(std::string_view query, std::string_view name) {
-    for (std::string_view pair : split_at(query, '&'))
-        if (take_until(pair, '=') == name) return percent_decoded(pair).value_or("");
+std::string first_field(const std::string& query, std::string_view name) {
+    for (const auto& [key, value] : parse_query(query))
+        if (key == name) return value;
     return {};
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string, std::string>> parse_query(std::string query) {
+    std::ranges::replace(query, '+', ' ');
+    std::vector<std::pair<std::string, std::string>> fields;
+    for (std::string_view pair : split_at(query, '&')) {
+        const std::string name = percent_decoded(take_until(pair, '=')).value_or("");
+        if (!name.empty()) fields.emplace_back(name, percent_decoded(pair).value_or(""));
+    }
+    return fields;
+}
 
 std::string s3_error_document(std::string_view code, std::string_view message) {
     std::string text;
@@ -42,7 +52,7 @@ Exchange::Exchange(const http::Request& request, const std::atomic<bool>& stoppi
       path(request.path),
       query(request.query),
       body(request.body),
-      address(request.remote.address),
+      remote(request.remote),
       stopping_(stopping),
       keeps_alive_(request.version == 11 && !lower_case(request.header("connection")).contains("close")) {
     for (const http::Header& line : request.headers) {
@@ -62,13 +72,11 @@ std::string Exchange::header(const std::string& name) const {
 }
 
 std::string Exchange::parameter(std::string_view name) const {
-    return field_of(query, name);
+    return first_field(query, name);
 }
 
 std::string Exchange::form_field(std::string_view name) const {
-    std::string form = body;
-    std::ranges::replace(form, '+', ' ');
-    return field_of(form, name);
+    return first_field(body, name);
 }
 
 bool Exchange::is_disconnected() const {
@@ -87,10 +95,10 @@ std::size_t Exchange::written(ssize_t result) const {
     throw Disconnected();
 }
 
-void Exchange::send(std::string_view bytes) {
+void Exchange::write(std::string_view bytes, int flags) {
     const std::size_t size = bytes.size();
     while (!bytes.empty())
-        bytes.remove_prefix(written(::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL)));
+        bytes.remove_prefix(written(::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL | flags)));
     unsent_ -= size;
 }
 
@@ -117,7 +125,10 @@ void Exchange::send_head(long status, std::optional<std::uint64_t> length, std::
         head.replace(phrase, head.find('\r') - phrase, printable(reason_));
     status_ = status;
     unsent_ = head.size() + (has_body ? length.value_or(0) : 0);
-    send(has_body ? head.append(start) : head);
+    constexpr std::size_t kMaxCopied = 16 << 10;
+    if (!has_body || start.size() <= kMaxCopied) return send(has_body ? head.append(start) : head);
+    write(head, MSG_MORE);
+    send(start);
 }
 
 void Exchange::respond(long status, std::string_view content) {

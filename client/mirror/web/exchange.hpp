@@ -15,6 +15,11 @@ namespace shoal::mirror {
 
 using Headers = std::map<std::string, std::string>;  ///< by lower-case name
 
+/// The decoded fields of a query or form, in their order.
+std::vector<std::pair<std::string, std::string>> parse_query(std::string query);
+
+inline constexpr const char* kReadOnly = "the mirror is read-only: write to the upstream itself";
+
 /// The body of an error response of S3.
 std::string s3_error_document(std::string_view code, std::string_view message);
 
@@ -32,7 +37,7 @@ class Exchange {
     const std::string path;  ///< still escaped, like the query
     const std::string query;
     const std::string body;
-    const IpAddress address;  ///< of the client
+    const Endpoint remote;  ///< of the client
     /// Repeated headers are joined by commas. Returns an empty string for a missing one.
     [[nodiscard]] std::string header(const std::string& name) const;
     [[nodiscard]] const Headers& headers() const { return headers_; }
@@ -63,7 +68,7 @@ class Exchange {
     }
     /// @param start  of the body, which goes into the same packet
     void send_head(long status, std::optional<std::uint64_t> length, std::string_view start = {});
-    void send(std::string_view bytes);
+    void send(std::string_view bytes) { write(bytes, 0); }
     void send_file(int file, std::uint64_t begin, std::uint64_t end);
     /// Sends a whole response.
     void respond(long status, std::string_view content);
@@ -71,6 +76,8 @@ class Exchange {
     void refuse(long status, const std::string& message);
 
   private:
+    /// @param flags  of send(2)
+    void write(std::string_view bytes, int flags);
     /// Takes the result of a write. Waits if the socket was full, and returns the number of bytes written.
     std::size_t written(ssize_t result) const;
 

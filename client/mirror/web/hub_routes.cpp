@@ -132,10 +132,11 @@ std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context,
     const std::string_view revision = path[action + 1];
     Repository repository(client, context, access, repository_url(upstream, path.first(action)));
     const HubAnswers kept(context.answers, repository.url(), revision, "resolve/" + file);
-    const Repository::Reply reply =
-        repository.ask({std::bind_front(describe_file, std::ref(context.http), url_at(revision)),
-                        [&] { return kept.recall(); }, is_commit(revision)});
-    if (reply.anonymous) kept.remember(*reply.anonymous, reply.anonymous->head.field("x-repo-commit"));
+    const Repository::Reply reply = repository.ask(
+        {std::bind_front(describe_file, std::ref(context.http), url_at(revision)),
+         [&] { return kept.recall(); }, is_commit(revision), is_commit(revision) ? url_at(revision) : ""});
+    if (reply.anonymous && !reply.repeated)
+        kept.remember(*reply.anonymous, reply.anonymous->head.field("x-repo-commit"));
     const fetch::HttpAnswer& answer = reply.answer;
     if (answer.head.status >= 400) {
         relay(client, answer);
@@ -167,14 +168,15 @@ std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context,
 
 std::optional<BlobRequest> route_hub(Exchange& client, RouteContext& context) {
     std::string_view rest = std::string_view(client.path).substr(1);
-    const ChosenUpstream upstream = UpstreamChoice(context.options.upstreams, client.address).take_hub(rest);
+    const ChosenUpstream upstream =
+        UpstreamChoice(context.options.upstreams, client.remote.address).take_hub(rest);
     client.upstream = upstream.label();
     const Access access{upstream, {}, credentials_of(client.header("authorization"), upstream.name)};
     const std::vector<std::string_view> path = split_at(rest, '/');
     const bool api = path.size() > 1 && path[0] == "api" &&
                      (path[1] == "models" || is_type_prefix(path[1]) || path[1] == "whoami-v2");
     const bool lists_paths = api && path.size() == 6 && path[4] == "paths-info";
-    if (client.method == "POST" && !lists_paths) throw HttpError(405, "the mirror is read-only");
+    if (client.method == "POST" && !lists_paths) throw HttpError(405, kReadOnly);
     if (api) {
         relay_api(client, context, access, path);
         return std::nullopt;

@@ -112,7 +112,7 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
         return answer && answer->head.status == 200 && answer->head.length ? answer : std::nullopt;
     };
     const Repository::Reply reply =
-        repository.ask({std::bind_front(probe_blob, std::ref(context.http), url), recall, true});
+        repository.ask({std::bind_front(probe_blob, std::ref(context.http), url), recall, true, url});
     const fetch::HttpHead& head = reply.answer.head;
     if (reply.anonymous && reply.anonymous->head.status == 404) context.answers.forget(subject);
     if (head.status != 200) {
@@ -128,7 +128,7 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
         throw HttpError(502, access.upstream.name + " answers with a web page instead of this blob");
     const bool is_public =
         reply.stale || (reply.anonymous && reply.is_public() && !is_page(reply.anonymous->head));
-    if (is_public && !reply.stale) {
+    if (is_public && !reply.stale && !reply.repeated) {
         fetch::HttpAnswer size;
         size.head.status = 200;
         size.head.length = head.length;
@@ -160,7 +160,7 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
 
 std::optional<BlobRequest> route_registry(Exchange& client, RouteContext& context) {
     client.response_headers["docker-distribution-api-version"] = "registry/2.0";
-    const UpstreamChoice choice(context.options.upstreams, client.address);
+    const UpstreamChoice choice(context.options.upstreams, client.remote.address);
     if (answer_without_repository(client, choice, context.http)) return std::nullopt;
 
     std::string_view name = std::string_view(client.path).substr(std::string_view("/v2/").size());

@@ -22,7 +22,7 @@ std::optional<BlobRequest> route(Exchange& client, RouteContext& context) {
     const bool registry = client.path == "/v2" || client.path.starts_with("/v2/");
     const bool may_post = !registry || client.path == kTokenPath;
     if (client.method != "GET" && client.method != "HEAD" && (!may_post || client.method != "POST"))
-        throw HttpError(405, "the mirror is read-only");
+        throw HttpError(405, kReadOnly);
     return registry ? route_registry(client, context) : route_hub(client, context);
 }
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "client/mirror/web/recent_names.hpp"
+#include "client/mirror/web/recent_values.hpp"
 #include "client/mirror/web/upstream_choice.hpp"
 #include "client/mirror/web/upstream_tokens.hpp"
 #include "sources/remote_file.hpp"

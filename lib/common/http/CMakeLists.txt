@@ -4,6 +4,7 @@ add_library(shoal_http STATIC
   event_channel.cpp
   listen.cpp
   message.cpp
+  next_request.cpp
   plain_stream.cpp
   request_parser.cpp
   response_head.cpp

@@ -1,13 +1,14 @@
 """What the mirror answers to single requests."""
 
 import hashlib
+import http.client
 import json
 import unittest
 import urllib.parse
 
 from mirror_site import FILE, MIB, WEIGHTS, MirrorSite
 from shoal_testing.hub import Hub
-from shoal_testing.processes import run
+from shoal_testing.processes import run, wait_until
 from shoal_testing.tools import program
 
 PRIVATE = "/org/private/resolve/main/weights"
@@ -60,6 +61,27 @@ class Requests(MirrorSite):
         for asked, part in (("0-100000", WEIGHTS[:100001]), ("-5", WEIGHTS[-5:])):
             self.assert_body(host.open(Range=f"bytes={asked}"), part, 206)
         self.assertEqual((self.hub.body_bytes, host.files()), (100006, []))
+
+    def test_a_permission_lasts_briefly_and_only_for_its_connection_and_credentials(self):
+        path = f"/org/private/resolve/{self.hub.commit('org/private', {'weights': WEIGHTS}, private=True)}/weights"
+        host, token = self.host(), {"Authorization": f"Bearer {self.hub.token}"}
+        self.assert_body(host.open(path, **token))
+        connection = http.client.HTTPConnection("127.0.0.1", host.port)
+        self.addCleanup(connection.close)
+
+        def read(begin=0, **headers):
+            connection.request("GET", path, headers={"Range": f"bytes={begin}-{begin + 199_999}", **headers})
+            response = connection.getresponse()
+            self.assertEqual(response.read() == WEIGHTS[begin:begin + 200_000], response.status == 206)
+            return response.status
+        asked = len(self.hub.requests)
+        self.assertEqual({read(begin, **token) for begin in range(0, 2 * MIB, 40_001)}, {206})
+        self.assertLess(len(self.hub.requests) - asked, 25)
+        self.assertEqual((read(), read(Authorization="Bearer other"), read(Origin="http://page.example", **token)), (401, 401, 403))
+        self.assertEqual(read(**token), 206)
+        self.hub.token = "replaced"
+        self.assertEqual(host.open(path, **token).status, 401)
+        wait_until(lambda: read(**token) == 401, "the permission has ended")
 
     def test_ranges_of_a_cold_and_of_a_cached_file(self):
         host = self.host()
