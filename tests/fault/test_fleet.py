@@ -119,6 +119,10 @@ class Mirrors(FleetCase):
     def test_a_blob_that_was_damaged_on_the_way_from_the_upstream_reaches_no_client(self):
         self.play(Script.parse("fleet hosts=3 kib=4096 mbit=12\ndamage-packets node1\npull node1 c1\npause 1\npull node2,node3 c1\nwait 8\nsettle"))
 
+    def test_objects_are_overwritten_and_deleted_during_reads(self):
+        self.play(Script.parse("fleet hosts=3 kib=4096 mbit=12\nread-object node1,node2 c1\npause 1\noverwrite-object c1\nread-object node2,node3 c1\n"
+                               "pause 1\ndelete-object c1\nread-object node1 c1\nsettle"))
+
 
 class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):

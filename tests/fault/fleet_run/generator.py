@@ -9,7 +9,7 @@ import random
 from .assigned_channel import PARTS
 from .script import Configuration, Script
 
-_AREAS = {"get": "got", "add": "downloads", "pull": "cache", "push": "pushed"}
+_AREAS = {"get": "got", "add": "downloads", "pull": "cache", "read-object": "cache", "push": "pushed"}
 _SERVER_FAULTS = ("stop {} TERM", "stop {} KILL", "stop {} timeout", "freeze {}", "cut-power {}", "unplug {}", "slow-link {} 10", "slow-link {} 50",
                   "lose-packets {}", "shift-clock {} 86400", "shift-clock {} -86400", "limit-descriptors {}", "fail-disk {} read")
 _DISK_FAULTS = ("fill-disk {}", "fill-disk {} 0.5", "fill-disk {} 1.5", "fail-disk {} write")
@@ -60,6 +60,8 @@ class _Generator:
         if self._chance(0.5):
             steps += self._pick(self._fault, self._fault, self._wear)(*works[0])
         steps += [*self._placement(), *(step for step, _ in works)]
+        for work in works:
+            steps += self._object_change(*work)
         for _ in range(self._random.randint(0, 3)):
             work = self._pick(*works)
             steps.append(f"pause {self._random.uniform(0.1, 1.5):.2f}" if self._chance(0.7) else "wait 8")
@@ -119,9 +121,18 @@ class _Generator:
 
     def _transfer(self):
         self._contents += 1
-        kind, hosts, by = self._pick(*_AREAS), self._some_hosts(), self._pick("manifest", "magnet")
+        kind, hosts, by = self._pick("get", "add", "pull", "push"), self._some_hosts(), self._pick("manifest", "magnet")
+        if kind == "pull" and by == "magnet":
+            kind = "read-object"
         options = {"get": [by, self._pick("all", "all", "weights")], "add": [by]}.get(kind, [])
         return " ".join([kind, ",".join(hosts), f"c{self._contents}", *options]), hosts
+
+    def _object_change(self, step, hosts):
+        kind, *words = step.split()
+        if kind != "read-object":
+            return []
+        change = self._pick("overwrite-object", "overwrite-object", "delete-object")
+        return [f"pause {self._random.uniform(0.1, 1.5):.2f}", f"{change} {words[1]}", *self._again(step, hosts)]
 
     def _again(self, step, _hosts):
         kind, _, *rest = step.split()

@@ -88,10 +88,12 @@ class Machine:
 
     def start_server(self, wait=True):
         sandbox = service_sandbox.prefix("unit", SERVICE, boot=f"{CONTROLS}/boot", host=self.host)
+        store = [f"AWS_ENDPOINT_URL={self.testbed.store.endpoint}", "AWS_EC2_METADATA_DISABLED=true"]
         self.server = Daemon(STATE, DOWNLOADS, *self.network_options(), "--no-dht", "--mirror-upstream", f"hub={self.testbed.hub.endpoint}",
+                             "--mirror-upstream", "s3://bucket",
                              *(["--mirror-tracker", self.testbed.announce_url] if self.testbed.fleet_file == "none" else []),
                              *(["--seed-for", "2s"] if self in self.testbed.with_seed_limit else []),
-                             prefix=[*sandbox, *self.environment()], wait=wait, **self._server_options())
+                             prefix=[*sandbox, *self.environment(), *store], wait=wait, **self._server_options())
 
     def _server_options(self):
         return {"host": self.host, "programs": self.testbed.programs, "log": self.testbed.new_log(f"{self.name}-server")}

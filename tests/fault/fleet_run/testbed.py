@@ -9,6 +9,7 @@ import shutil
 from shoal_testing import namespaces
 from shoal_testing.hub import Hub
 from shoal_testing.processes import run
+from shoal_testing.s3 import ObjectStore
 from shoal_testing.service_sandbox import DYNAMIC_USER
 from shoal_testing.sshd import Cluster
 from shoal_testing.tools import program
@@ -44,6 +45,8 @@ class Testbed(contextlib.ExitStack):
         self.announce_url = f"http://{self.tracker.host.address}:6969/announce"
         with namespaces.inside(self.tracker.host.namespace):
             self.hub = self.enter_context(contextlib.closing(Hub((self.tracker.host.address, 0))))
+            self.store = self.enter_context(contextlib.closing(ObjectStore(at=(self.tracker.host.address, 0))))
+        self.store.public.add("bucket")  # a signature would depend on the hosts' clocks
         self._create_fleet_file()
         for machine in (self.tracker, self.origin, self.runner):
             machine.add_disk(2 << 30)

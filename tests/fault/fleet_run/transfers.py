@@ -2,6 +2,7 @@
 
 import functools
 import json
+import os
 import shutil
 
 from shoal_testing.processes import Background, run
@@ -22,6 +23,8 @@ class Transfers:
         self.hashed_sources = []  # directories on the origin
         self._seeds = {}
         self._pushed = []  # machines
+        self._versions = {}  # by name: the bytes that an object has had, in order; None while it was deleted
+        self._objects_may_be_damaged = False  # on their way from the store, which has no TLS; they have no digest either
         self._piece_size = max(16, 1 << (testbed.configuration.kib // _MIN_PIECES).bit_length() - 1) << 10
         self._last_attempts = {}  # by target: what the operator runs once the faults have ended
         self._confirmed = set()  # the downloads that daemons have accepted, as pairs of machine and name
@@ -176,6 +179,36 @@ class Transfers:
         if not (machine.suffered or self._testbed.tracker.suffered or self._got_damaged_download(machine, name)):
             job.require_reason()
 
+    @action
+    def read_object(self, hosts, name):
+        if name not in self._versions:
+            self.overwrite_object(name)
+        self._start("read-object", self._read_object, hosts, name)
+
+    @action
+    def overwrite_object(self, name):
+        data = self._testbed.store.objects[f"/bucket/{name}"] = os.urandom(self._testbed.configuration.kib << 10)
+        self._versions.setdefault(name, []).append(data)
+
+    @action
+    def delete_object(self, name):
+        self._testbed.store.objects.pop(f"/bucket/{name}", None)
+        self._versions.setdefault(name, []).append(None)
+
+    def _read_object(self, machine, name, job, repair=False):
+        """Even a response that breaks off has only bytes of one version, which the store had during the read."""
+        if repair and self._versions[name][-1] is None:
+            self.overwrite_object(name)
+        copy, first = machine.control(f"read-{id(job)}"), len(self._versions[name]) - 1
+        yield from job.run(machine, "-fsS", "--noproxy", "*", "-o", f"{CONTROLS}/{copy.name}", f"http://127.0.0.1:9180/bucket/{name}", program=tool("curl"))
+        got, versions = copy.read_bytes() if copy.exists() else b"", self._versions[name][first:]
+        copy.unlink(missing_ok=True)
+        self._objects_may_be_damaged |= any(other.damaged_packets for other in self._testbed.machines.values())
+        right = got in versions if job.code == 0 else any((version or b"").startswith(got) for version in versions)
+        require(right or self._objects_may_be_damaged, TRUTH, f"{job} has received {len(got)} bytes that are of no current version of {name}")
+        if not (machine.suffered or self._testbed.tracker.suffered or len(versions) > 1 or versions[0] is None):
+            job.require_reason()
+
     def _got_damaged_download(self, machine, name):
         """The upstream has no TLS, so the host that downloads a blob cannot detect damaged packets before it passes the pieces on."""
         def has_logged(host, text):
@@ -236,7 +269,7 @@ class Transfers:
                 shutil.rmtree(machine.path(GOT) / name)
             elif kind == "add":
                 self.remove(machine.name, name)
-            elif kind == "pull":
+            elif kind in ("pull", "read-object"):
                 self._jobs.start("evict", (lambda job, machine=machine: job.run(machine, "mirror", "remove", "--all"), set()))
 
     def remove_edits(self):
@@ -258,4 +291,5 @@ class Transfers:
             require(seed.stop() == 0, RECOVERY, f"{seed.log.name} does not stop in order: {seed.output()[-600:]}")
         for state in (self._seeds, self._pushed, self.info_hashes, self.hashed_sources, self._last_attempts):
             state.clear()
-        self._jobs.forget("get", "add", "remove", "pull", "push")
+        self._objects_may_be_damaged = False
+        self._jobs.forget("get", "add", "remove", "pull", "read-object", "push")
