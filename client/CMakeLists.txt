@@ -38,6 +38,7 @@ add_executable(shoal
   commands/fleet_join.cpp
   commands/follow.cpp
   commands/get.cpp
+  commands/get_from_store.cpp
   commands/init.cpp
   commands/inspect.cpp
   commands/key.cpp

@@ -1,10 +1,13 @@
+#include "client/channels/publish/named_release.hpp"
 #include "client/commands/commands.hpp"
 #include "client/commands/common_options.hpp"
+#include "client/commands/get_from_store.hpp"
 #include "client/commands/options.hpp"
 #include "client/metainfo/resolve.hpp"
 #include "client/output/print.hpp"
 #include "client/receive/download/get_queue.hpp"
 #include "common/posix/open_files.hpp"
+#include "sources/release_store.hpp"
 
 namespace shoal::client {
 namespace {
@@ -13,7 +16,26 @@ struct GetOptions {
     CommonOptions common;
     TorrentListOptions list;
     GetQueueOptions queue;
+    S3Options s3;
 };
+
+/// Returns whether the command names an s3:// or hf:// URL. Throws Error for what needs a torrent instead.
+bool names_store(const GetQueueOptions& queue) {
+    const auto url = std::ranges::find_if(queue.torrents, [](const std::string& text) {
+        return !sources::store_url(text).empty() && !text.ends_with(".torrent");
+    });
+    if (url == queue.torrents.end()) return false;
+    if (queue.torrents.size() > 1)
+        throw Error(ExitCode::kUsage, *url, "cannot be downloaded together with others",
+                    "run 'shoal get' separately for it");
+    const DownloadOptions& download = queue.download;
+    const SeedingGoals& goals = download.goals;
+    if (download.keep_old || !download.reuse.empty() || !queue.on_done.empty() ||
+        (goals.any() && goals.seed_for != std::chrono::milliseconds(0)))
+        throw Error(ExitCode::kUsage, *url, "--keep-old, --reuse, --on-done and seeding need a torrent",
+                    "create one with 'shoal share', or leave the option out");
+    return true;
+}
 
 void run_get(const GetOptions& options) {
     allow_many_open_files(kManyOpenFiles);
@@ -28,6 +50,11 @@ void run_get(const GetOptions& options) {
         if (!queue.download.reuse.empty() && torrents > 1)
             throw Error(ExitCode::kUsage, "--reuse", "works with only one torrent",
                         "run 'shoal get' separately for each torrent");
+        if (names_store(queue))
+            return get_from_store(queue.torrents.front(), options.s3, queue.download, job);
+        queue.download.uses_stores = std::ranges::all_of(queue.torrents, [](const std::string& text) {
+            return ReleaseReference::parse(text).has_value();
+        });
         queue.load = [&](const std::string& torrent) {
             return load_torrent(torrent, options.common.fleet, job);
         };
@@ -50,10 +77,10 @@ void run_get(const GetOptions& options) {
 void setup_get(CLI::App& app) {
     auto [command, options] = add_command(app, "get", "Download and verify torrents", run_get);
     DownloadOptions& download = options.queue.download;
-    command.add_option(
-        "TORRENT", options.queue.torrents,
-        "A .torrent file, URL, magnet link or CHANNEL@N; also a directory of .torrent files, or - for "
-        "standard input. Several torrents are downloaded in parallel");
+    command.add_option("TORRENT", options.queue.torrents,
+                       "A .torrent file, URL, magnet link, CHANNEL@N, or s3:// or hf:// URL; also a "
+                       "directory of .torrent files, or - for "
+                       "standard input. Several torrents are downloaded in parallel");
     add_torrent_list_options(command, options.list);
     add_value(command, "--parallel", options.queue.parallel, "N", "Maximum number of simultaneous downloads")
         ->check(CLI::Range(1u, 100'000u))
@@ -85,6 +112,8 @@ void setup_get(CLI::App& app) {
     command.add_flag("--keep-old", download.keep_old,
                      "Like --force, but keep the replaced content as NAME.old");
     add_sync_option(command, download.sync);
+    add_s3_options(command, options.s3);
+    add_md5_option(command, options.s3);
     add_common_options(command, options.common);
     show_in_help(command, {"--output", "--files", "--tracker", "--peer", "--listen", "--seed-for",
                            "--timeout", "--on-done", "--reuse", "--force", "--json"});

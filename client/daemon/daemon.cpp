@@ -198,8 +198,8 @@ class Daemon::Parts {
     SteadyTime step(SteadyTime next_tick, const Poller& wake) {
         const bool busy = more_to_join_ || (watch_ && watch_->more());
         SteadyTime until = busy ? std::chrono::steady_clock::now() : next_tick;
-        for (const auto& deadline :
-             {hooks_.deadline(), channels_.deadline(), mirror_ ? mirror_->cache().deadline() : std::nullopt})
+        for (const auto& deadline : {hooks_.deadline(), channels_.deadline(), engine_.deadline(),
+                                     mirror_ ? mirror_->cache().deadline() : std::nullopt})
             if (deadline) until = std::min(until, *deadline);
         const auto left =
             std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());

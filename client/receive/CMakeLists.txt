@@ -26,7 +26,7 @@ target_link_libraries(shoal_reuse PUBLIC shoal_content PRIVATE shoal_warnings)
 
 add_subdirectory(replacement)
 
-add_library(shoal_receive STATIC destination.cpp exact_delivery.cpp destination_check.cpp staged_files.cpp stored_destination.cpp transfer.cpp)
-target_link_libraries(shoal_receive PUBLIC shoal_staging shoal_reuse shoal_swarm shoal_webseed PRIVATE shoal_warnings)
+add_library(shoal_receive STATIC destination.cpp exact_delivery.cpp destination_check.cpp staged_files.cpp store_seed.cpp stored_destination.cpp transfer.cpp)
+target_link_libraries(shoal_receive PUBLIC shoal_staging shoal_reuse shoal_sources shoal_swarm shoal_webseed PRIVATE shoal_warnings)
 
 add_subdirectory(download)

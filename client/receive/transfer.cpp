@@ -5,6 +5,7 @@
 
 #include "client/receive/staging/finish_tree.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "sources/release_store.hpp"
 
 namespace shoal::client {
 
@@ -84,7 +85,7 @@ void Transfer::leave(bool delete_content) {
     reused_stamps_.reset();
     files_.reset();
     check_.reset();
-    web_seeds_.reset();
+    stop_web_seeds();
     flushes_ = 0;
     if (is_joined()) swarm_->remove(std::exchange(id_, 0), delete_content);
 }
@@ -175,6 +176,18 @@ void Transfer::start_web_seeds(webseed::WebSeedWatch& watch, const std::string& 
                           std::bind_front(&Swarm::add_web_seed, swarm_, id_),
                           std::bind_front(&Swarm::remove_web_seed, swarm_, id_), std::move(on_failure)});
     web_seeds_->begin(manifest.web_seeds, manifest.single_file, manifest_bytes, now);
+}
+
+void Transfer::start_store(const std::string& manifest_bytes, const manifest::Manifest& manifest,
+                           StoreSeed::OnFailure on_failure, StoreSeed::TimePoint now) {
+    if (sources::store_url(manifest.source).empty() || manifest.info_hash_v1.empty()) return;
+    store_ = std::make_unique<StoreSeed>(*swarm_, id_, manifest_bytes, manifest,
+                                         destination_.record().file_choices, std::move(on_failure), now);
+}
+
+void Transfer::stop_web_seeds() {
+    web_seeds_.reset();
+    store_.reset();
 }
 
 void Transfer::ask_for_peers(ReannounceRule::Duration without_progress, bool trackers_failed) {

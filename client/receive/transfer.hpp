@@ -8,6 +8,7 @@
 #include "client/content/background_check.hpp"
 #include "client/receive/destination.hpp"
 #include "client/receive/staged_files.hpp"
+#include "client/receive/store_seed.hpp"
 #include "client/swarm/reannounce_rule.hpp"
 #include "client/swarm/swarm.hpp"
 #include "client/webseed/web_seeds.hpp"
@@ -74,7 +75,13 @@ class Transfer {
     void start_web_seeds(webseed::WebSeedWatch& watch, const std::string& manifest_bytes,
                          const manifest::Manifest& manifest, WebSeeds::OnFailure on_failure,
                          WebSeeds::TimePoint now);
-    void stop_web_seeds() { web_seeds_.reset(); }
+    /// Only for a signed release. Does nothing unless it was published from a store.
+    void start_store(const std::string& manifest_bytes, const manifest::Manifest& manifest,
+                     StoreSeed::OnFailure on_failure, StoreSeed::TimePoint now);
+    /// Stops the store too.
+    void stop_web_seeds();
+    /// Null unless it is started.
+    [[nodiscard]] StoreSeed* store() const { return store_.get(); }
     /// Null unless they are started.
     [[nodiscard]] WebSeeds* web_seeds() const { return web_seeds_.get(); }
     /// Announces ahead of time if the ReannounceRule says so.
@@ -106,6 +113,7 @@ class Transfer {
     std::unique_ptr<StagedFiles> files_;
     std::unique_ptr<BackgroundCheck> check_;
     std::unique_ptr<WebSeeds> web_seeds_;
+    std::unique_ptr<StoreSeed> store_;
     ReannounceRule reannounce_;
 };
 

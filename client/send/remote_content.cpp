@@ -104,9 +104,13 @@ std::shared_ptr<LocalCopy> RemoteContent::for_publish(const DownloadCache& cache
     return copy;
 }
 
-std::shared_ptr<LocalCopy> RemoteContent::beside(const fs::path& place) const {
+std::shared_ptr<LocalCopy> RemoteContent::open_beside(const fs::path& place) const {
     const std::string digest = sha256_hex(place.filename().string());
-    auto copy = open(place.parent_path() / (".shoal-" + digest.substr(0, 32)));
+    return open(place.parent_path() / (".shoal-" + digest.substr(0, 32)));
+}
+
+std::shared_ptr<LocalCopy> RemoteContent::beside(const fs::path& place) const {
+    auto copy = open_beside(place);
     prepare(*copy, nullptr);
     return copy;
 }

@@ -21,6 +21,7 @@ class RemoteContent {
 
     /// Returns the web seed of a single file, or an empty string, and reports the warnings about it.
     [[nodiscard]] std::string web_seed() const;
+    [[nodiscard]] std::string commit() const { return source_->commit(); }
 
     /// @param distrust  see LocalCopy::distrust()
     [[nodiscard]] std::shared_ptr<LocalCopy> for_push(const DownloadCache& cache, bool distrust) const;
@@ -30,14 +31,16 @@ class RemoteContent {
     [[nodiscard]] std::shared_ptr<LocalCopy> for_publish(const DownloadCache& cache) const;
     /// A hidden copy that can be moved to `place`.
     [[nodiscard]] std::shared_ptr<LocalCopy> beside(const std::filesystem::path& place) const;
+    /// The two steps of beside(). The first one does not lay the copy out.
+    [[nodiscard]] std::shared_ptr<LocalCopy> open_beside(const std::filesystem::path& place) const;
+    /// @param cache  that holds the copy; may be null
+    void prepare(LocalCopy& copy, const DownloadCache* cache) const;
 
   private:
     /// @param prefix  keeps the copies of different commands apart
     [[nodiscard]] std::filesystem::path cache_entry(const DownloadCache& cache,
                                                     const std::string& prefix) const;
     [[nodiscard]] std::shared_ptr<LocalCopy> open(const std::filesystem::path& directory) const;
-    /// @param cache  that holds the copy; may be null
-    void prepare(LocalCopy& copy, const DownloadCache* cache) const;
     void describe(const LocalCopy& copy) const;
 
     std::shared_ptr<sources::ContentSource> source_;

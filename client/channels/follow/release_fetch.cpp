@@ -262,7 +262,7 @@ const LocalRelease* ReleaseFetch::fills_disk() const {
 void ReleaseFetch::watch_progress(Fetching& fetching, const TorrentView& torrent, std::int64_t now) {
     const bool waits = torrent.state == TorrentState::kDownloading || torrent.state == TorrentState::kStopped;
     if (std::exchange(fetching.downloaded, torrent.downloaded) != torrent.downloaded || !waits ||
-        fetching.fed_at == 0)
+        torrent.left < fetching.left || fetching.fed_at == 0)
         fetching.fed_at = now;
     fetching.stalled = torrent.state == TorrentState::kStopped || now - fetching.fed_at >= kPatience;
     fetching.unserved = fetching.downloads && now - fetching.fed_at >= kStallTime;

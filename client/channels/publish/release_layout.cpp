@@ -8,7 +8,9 @@
 #include "channel/release_manifest.hpp"
 #include "common/text/hex.hpp"
 #include "manifest/ceiling.hpp"
+#include "manifest/edit.hpp"
 #include "manifest/piece_size.hpp"
+#include "sources/release_store.hpp"
 
 namespace shoal::client {
 namespace {
@@ -52,9 +54,17 @@ std::string manifest_if_same(const channel::Release& release, const std::string&
     if (!known) return {};
     const manifest::Manifest last = manifest::parse_manifest(manifest, "the release");
     const ReleaseLayout theirs = layout_of_release(last);
-    if (theirs == layout_of_release(prepared.manifest) || file_sizes(last) != file_sizes(prepared.manifest))
-        return {};
-    return create_in_layout(theirs, options, seed).info_hash_v1 == last.info_hash_v1 ? manifest : "";
+    const bool same_layout = theirs == layout_of_release(prepared.manifest);
+    // Hosts must learn of another store, but need no release for another commit with the same files.
+    const std::string& store = prepared.manifest.source;
+    if (!store.empty() && !sources::is_same_store(store, last.source)) return {};
+    if ((same_layout && store == last.source) || file_sizes(last) != file_sizes(prepared.manifest)) return {};
+    manifest::EditOptions their_store;
+    their_store.source = last.source;
+    const std::string ours =
+        manifest::edit_manifest(same_layout ? seed.manifest : create_in_layout(theirs, options, seed).bytes,
+                                "the release", their_store);
+    return manifest::parse_manifest(ours, "the release").info_hash_v1 == last.info_hash_v1 ? manifest : "";
 }
 
 void require_size_accepted(const Publisher& publisher, const manifest::CreateOptions& create,

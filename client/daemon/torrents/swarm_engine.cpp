@@ -93,6 +93,7 @@ void SwarmEngine::take_flushes() {
 }
 
 bool SwarmEngine::join_next() {
+    parts_.web_seeds.work();
     for (const client::FileJobs::Ended& job : starter_.jobs().take()) {
         Torrent* const torrent = parts_.torrents.find(job.id);
         if (torrent == nullptr) continue;
@@ -191,7 +192,8 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     // What it has when it joins is what was saved of it, or is read again.
     const bool as_saved = torrent.joining && !torrent.transfer.has_reused();
     if (moved_bytes || (activity.done != torrent.activity.done && !as_saved)) parts_.saver.touch(torrent);
-    if (activity.downloaded != torrent.activity.downloaded || activity.state != torrent.activity.state)
+    if (activity.downloaded != torrent.activity.downloaded || activity.done > torrent.activity.done ||
+        activity.state != torrent.activity.state)
         torrent.fed_at = ticks_;
     if (moved_bytes) {
         torrent.record.active_at = parts_.clock();

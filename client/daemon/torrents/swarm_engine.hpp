@@ -35,6 +35,8 @@ class SwarmEngine : public Engine {
     /// copied.
     /// @return whether more could at once
     bool join_next();
+    /// When join_next() has to be called at the latest.
+    [[nodiscard]] auto deadline() const { return parts_.web_seeds.deadline(); }
     /// A part of that: continues the deliveries whose content has reached the disk.
     void take_flushes();
     /// Readable when join_next() has something to do that no event tells of.

@@ -205,6 +205,9 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
     if (torrent.trouble == TroubleKind::kTracker) facts.tracker_failure = torrent.trouble_text;
     facts.damage = torrent.last_ban;
     facts.damaging_peers = torrent.last_ban.empty() ? 0 : 1;
+    const client::StoreSeed* const store = torrent.transfer.store();
+    if (store != nullptr && !store->failure().empty() && facts.status.seeds == 0)
+        return {"peers", "its store cannot supply it: " + store->failure()};
     const auto reason = client::slow_reason(facts);
     if (!reason) return {};
     return {std::string(client::name_of(reason->cause)), reason->why};

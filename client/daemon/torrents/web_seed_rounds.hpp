@@ -1,6 +1,8 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <set>
 
 #include "client/daemon/state/state_store.hpp"
@@ -10,7 +12,8 @@
 
 namespace shoal::daemon {
 
-/// Looks at the web seeds of what is to be downloaded, and has those asked that can be (BEP 19).
+/// Looks at the web seeds of what is to be downloaded, and has those asked that can be (BEP 19). It
+/// also drives the stores of releases.
 class WebSeedRounds {
   public:
     /// @param rules  where web seeds may be asked
@@ -21,6 +24,9 @@ class WebSeedRounds {
     void failed(Torrent& torrent, const client::WebSeedFailed& failed);
     /// Once a second.
     void tick();
+    /// Call it at least at the deadline.
+    void work();
+    [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> deadline() const { return deadline_; }
 
   private:
     TorrentTable& torrents_;
@@ -28,6 +34,7 @@ class WebSeedRounds {
     webseed::WebSeedWatch watch_;
     TorrentGuard guard_;
     std::set<TorrentNumber> begun_;  ///< so that thousands of others cost a tick nothing
+    std::optional<std::chrono::steady_clock::time_point> deadline_;
 };
 
 }  // namespace shoal::daemon

@@ -208,6 +208,10 @@ void Download::join_with_pieces(TimePoint now) {
             content_.manifest);
     transfer_.start_web_seeds(web_seed_watch_, content_.source.manifest, content_.manifest,
                               std::bind_front(&DownloadListener::on_web_seed_failed, &listener_), now);
+    const auto warn = [this](const std::string& url, const std::string& why) {
+        listener_.on_warning(fmt::format("no host has the release, and {} cannot supply it: {}", url, why));
+    };
+    if (options_.uses_stores) transfer_.start_store(bytes, content_.manifest, warn, now);
     phase_ = Phase::kDownloading;
     restarts_timeout_ = true;
 }
@@ -391,6 +395,7 @@ void Download::tick(TimePoint now) {
             for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take()) web_seeds->take(found);
             web_seeds->tick(now, health_.without_progress(now) >= kStalledAfter);
         }
+        if (transfer_.store() && phase_ == Phase::kDownloading) transfer_.store()->work(now);
         if (transfer_.check()) poll_check(now);
         if (!transfer_.is_joined()) return;
         if (transfer_.check() && phase_ == Phase::kFlushing) {
@@ -465,7 +470,9 @@ void Download::time_out(const TorrentStatus& status) const {
 
 std::string Download::why_stalled(const TorrentStatus& status) const {
     const std::string web_seeds = transfer_.web_seeds() ? transfer_.web_seeds()->failures_text() : "";
-    return health_.why_nothing_arrives(status) + (web_seeds.empty() ? "" : "; " + web_seeds);
+    const std::string store = transfer_.store() ? transfer_.store()->failure() : "";
+    return health_.why_nothing_arrives(status) + (web_seeds.empty() ? "" : "; " + web_seeds) +
+           (store.empty() ? "" : "; " + store);
 }
 
 }  // namespace shoal::client

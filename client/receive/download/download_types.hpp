@@ -39,6 +39,8 @@ struct DownloadOptions {
     std::optional<std::chrono::milliseconds> timeout;  ///< without progress; none: wait for ever
     std::vector<Endpoint> peers;                       ///< dialled at once
     std::vector<std::string> trackers;                 ///< beside the manifest's own
+    /// The manifests are signed releases, so the stores that they name may get this user's requests.
+    bool uses_stores = false;
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
     /// Bytes of the free space that other downloads will still take; may count generously while that is no

@@ -1,0 +1,103 @@
+#include "client/commands/get_from_store.hpp"
+
+#include <algorithm>
+
+#include "client/commands/remote_sources.hpp"
+#include "client/content/existing_content.hpp"
+#include "client/receive/staging/mount_points.hpp"
+#include "client/send/range_fetcher.hpp"
+#include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
+#include "common/posix/rename.hpp"
+#include "manifest/options/tree_options.hpp"
+
+namespace shoal::client {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path delivered_path(const LocalCopy& copy, const LocalCopy::File& file, const fs::path& place) {
+    return file.on_disk == copy.content() ? place : place / file.listed.path;
+}
+
+/// The copy's record outlasts a delivery, so it recognises the unchanged files once it has links to them.
+std::shared_ptr<LocalCopy> open_with_delivered(const RemoteContent& remote, const fs::path& place) {
+    if (const auto copy = is_there(place) ? remote.open_beside(place) : nullptr) {
+        for (const LocalCopy::File& file : copy->files()) {
+            std::error_code downloaded_again;
+            fs::create_directories(fs::path(file.on_disk).parent_path(), downloaded_again);
+            fs::create_hard_link(delivered_path(*copy, file, place), file.on_disk, downloaded_again);
+        }
+    }
+    return remote.open_beside(place);
+}
+
+bool is_delivered(const LocalCopy& copy, const fs::path& place) {
+    return std::ranges::all_of(copy.files(), [&](const LocalCopy::File& file) {
+        return file.stored.verified && is_same_inode(file.on_disk, delivered_path(copy, file, place));
+    });
+}
+
+bool has_extra_files(const LocalCopy& copy, const fs::path& place) {
+    if (!fs::is_directory(place)) return false;
+    const auto is_file = [](const fs::directory_entry& one) {
+        return !fs::is_directory(one.symlink_status());
+    };
+    return std::ranges::count_if(fs::recursive_directory_iterator(place), is_file) > std::ssize(copy.files());
+}
+
+void deliver_copy(const LocalCopy& copy, const fs::path& place, bool replace) {
+    const fs::path old = copy.directory() / "old";
+    delete_recursively(old);
+    int reason = replace ? exchange_names(copy.content(), place) : rename_to_free_name(copy.content(), place);
+    if (replace && reason == ENOTSUP) reason = replace_in_steps(copy.content(), place, old);
+    if (reason != 0) throw file_error(place.string(), reason);
+    require_stored_renames(place.parent_path());
+    delete_recursively(old);
+}
+
+}  // namespace
+
+void get_from_store(const std::string& url, const S3Options& s3, const DownloadOptions& options, Job& job) {
+    using Clock = std::chrono::steady_clock;
+    const Clock::time_point began = Clock::now();
+    manifest::CreateOptions selection;
+    torrentgen::apply_tree_options({}, selection);
+    selection.include = options.files;
+    const RemoteContent remote = list_remote(sources::open_source(url, s3, true), selection, job);
+    make_directories(options.target);
+    const fs::path place = fs::absolute(options.target / job.facts.name).lexically_normal();
+    const bool exists = is_there(place);
+    const auto copy = open_with_delivered(remote, place);
+    const bool has_all = is_delivered(*copy, place);
+    const bool has_more = has_all && has_extra_files(*copy, place);
+    DownloadResult result{place, copy->total_bytes()};
+    job.facts.bytes = result.bytes;
+    result.already_complete = has_all && !(has_more && options.force);
+    if (result.already_complete || (exists && !options.force)) {
+        delete_recursively(copy->content());
+        if (!has_all)
+            throw Error(ExitCode::kMismatch, place.string(),
+                        "exists, and is not a current download of this URL",
+                        options.advice.replace + ", or " + options.advice.other_directory);
+        if (has_more)
+            job.warn()(place.string() + " contains files that the URL lacks: " + options.advice.extra_files);
+        return job.report.done(job.facts, result);
+    }
+    if (exists) require_no_mount(place, true);
+    remote.prepare(*copy, nullptr);
+    result.downloaded = copy->missing_bytes();
+    auto watch = [&, bytes = std::uint64_t{0}, moved_at = Clock::now()](const auto& progress) mutable {
+        if (std::exchange(bytes, progress.bytes_done) != progress.bytes_done) moved_at = Clock::now();
+        if (options.timeout && Clock::now() - moved_at >= *options.timeout)
+            throw Error(ExitCode::kNoPeer, url, "timed out: no data is arriving");
+        return job.on_hashed()(progress);
+    };
+    RangeFetcher(copy, SourceCheck({})).finish(watch, job.warn());
+    deliver_copy(*copy, place, exists);
+    delete_recursively(copy->content());
+    result.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
+    job.report.done(job.facts, result);
+}
+
+}  // namespace shoal::client
