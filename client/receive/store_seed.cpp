@@ -148,6 +148,7 @@ std::vector<StoreSeed::Piece> StoreSeed::read(const Listing& listing, std::uint3
     bytes.reserve(last - begin);
     const auto take = [&](std::string_view more) {
         bytes += more;
+        received_at_ = std::chrono::steady_clock::now();
         limit_.wait(more.size(), stopped);
     };
     for (std::uint64_t at = begin; at < last; at = begin + bytes.size()) {

@@ -31,6 +31,10 @@ class StoreSeed {
     /// Call it once a second, and ten times as often while is_fetching().
     void work(TimePoint now);
     [[nodiscard]] bool is_fetching() const { return !claimed_.empty(); }
+    /// Whether bytes have just arrived. On a slow link, the first whole piece takes much longer.
+    [[nodiscard]] bool is_receiving() const {
+        return std::chrono::steady_clock::now() < received_at_.load() + std::chrono::seconds(5);
+    }
     /// Empty unless the last attempt has failed.
     [[nodiscard]] const std::string& failure() const { return failure_; }
 
@@ -75,6 +79,7 @@ class StoreSeed {
     const double rank_ = std::uniform_real_distribution()(random_);  ///< among the hosts, from 0 to 1
     FutureListing listing_;
     sources::RateLimit limit_;
+    std::atomic<TimePoint> received_at_{};
     std::atomic<bool> stopping_ = false;
     ThreadPool pool_{8, "store"};
 };

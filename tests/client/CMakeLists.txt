@@ -215,5 +215,5 @@ shoal_unit_test(push_tests
 shoal_unit_test(mirror_tests
   LIBRARIES shoal_mirror
   SOURCES mirror/answer_store_test.cpp mirror/credentials_test.cpp mirror/fetch_pause_test.cpp mirror/fetch_rule_test.cpp mirror/parsing_test.cpp
-    mirror/upstream_choice_test.cpp mirror/verifier_test.cpp)
+    mirror/range_check_test.cpp mirror/upstream_choice_test.cpp mirror/verifier_test.cpp)
 shoal_unit_test(node_tests LIBRARIES shoal_node SOURCES node/hosts_file_test.cpp node/node_api_test.cpp)

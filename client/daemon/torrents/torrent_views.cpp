@@ -208,6 +208,7 @@ SlowView TorrentViews::slow(TorrentNumber number) const {
     const client::StoreSeed* const store = torrent.transfer.store();
     if (store != nullptr && !store->failure().empty() && facts.status.seeds == 0)
         return {"peers", "its store cannot supply it: " + store->failure()};
+    if (store != nullptr && store->is_receiving()) return {};
     const auto reason = client::slow_reason(facts);
     if (!reason) return {};
     return {std::string(client::name_of(reason->cause)), reason->why};

@@ -395,7 +395,10 @@ void Download::tick(TimePoint now) {
             for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take()) web_seeds->take(found);
             web_seeds->tick(now, health_.without_progress(now) >= kStalledAfter);
         }
-        if (transfer_.store() && phase_ == Phase::kDownloading) transfer_.store()->work(now);
+        if (StoreSeed* const store = transfer_.store(); store && phase_ == Phase::kDownloading) {
+            store->work(now);
+            if (store->is_receiving() && store->failure().empty()) restarts_timeout_ = true;
+        }
         if (transfer_.check()) poll_check(now);
         if (!transfer_.is_joined()) return;
         if (transfer_.check() && phase_ == Phase::kFlushing) {
