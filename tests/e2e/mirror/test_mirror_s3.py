@@ -96,6 +96,8 @@ class Correctness(StoreCase):
         newer = os.urandom(len(self.data))
 
         def overwrite():
+            # A client that has received nothing yet would rightly get the newer version.
+            wait_until((self.folder / "first").exists, "curl has received bytes")
             self.store.objects[PATH], self.store.etags[PATH] = newer, "multipart-3"
         self.store.after_bytes, self.store.faults = overwrite, ["break"]
         done = run([tool("curl"), "--silent", "--output", self.folder / "first", MIRROR + PATH], self.member)
