@@ -77,10 +77,10 @@ void run_get(const GetOptions& options) {
 void setup_get(CLI::App& app) {
     auto [command, options] = add_command(app, "get", "Download and verify torrents", run_get);
     DownloadOptions& download = options.queue.download;
-    command.add_option("TORRENT", options.queue.torrents,
-                       "A .torrent file, URL, magnet link, CHANNEL@N, or s3:// or hf:// URL; also a "
-                       "directory of .torrent files, or - for "
-                       "standard input. Several torrents are downloaded in parallel");
+    command.add_option(
+        "TORRENT", options.queue.torrents,
+        "A .torrent file, URL, magnet link or CHANNEL@N; also an s3:// or hf:// URL of content, a directory "
+        "of .torrent files, or - for standard input. Several torrents are downloaded in parallel");
     add_torrent_list_options(command, options.list);
     add_value(command, "--parallel", options.queue.parallel, "N", "Maximum number of simultaneous downloads")
         ->check(CLI::Range(1u, 100'000u))
