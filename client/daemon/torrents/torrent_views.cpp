@@ -85,6 +85,10 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     view.available = activity.seeds > 0 ? view.left : 0;
     view.downloaded = torrent.downloaded();
     view.uploaded = torrent.uploaded();
+    // A publisher asks as soon as the hosts are ready, when the last second may be most of the upload.
+    if (torrent.is_source() && torrent.transfer.is_joined() && !activity.paused)
+        view.uploaded +=
+            std::max(swarm_.status(torrent.transfer.id()).uploaded, activity.uploaded) - activity.uploaded;
     view.corrupt = torrent.corrupt();
     // The session's averages fade out over some seconds; nobody to talk to is nothing at once.
     const bool moving = !activity.paused && activity.peers > 0;
