@@ -1,14 +1,22 @@
 #include "client/commands/get_from_store.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <set>
 
 #include "client/commands/remote_sources.hpp"
 #include "client/content/existing_content.hpp"
+#include "client/content/private_directory.hpp"
+#include "client/receive/staging/link_check.hpp"
 #include "client/receive/staging/mount_points.hpp"
+#include "client/receive/update/access.hpp"
+#include "client/receive/update/directories.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
+#include "common/text/percent_encoding.hpp"
 #include "manifest/options/tree_options.hpp"
 
 namespace shoal::client {
@@ -21,21 +29,31 @@ fs::path delivered_path(const LocalCopy& copy, const LocalCopy::File& file, cons
 }
 
 /// The copy's record outlasts a delivery, so it recognises the unchanged files once it has links to them.
-std::shared_ptr<LocalCopy> open_with_delivered(const RemoteContent& remote, const fs::path& place) {
-    if (const auto copy = is_there(place) ? remote.open_beside(place) : nullptr) {
+/// Each selection has its own.
+std::shared_ptr<LocalCopy> open_with_delivered(const RemoteContent& remote, const fs::path& place,
+                                               const std::vector<std::string>& globs) {
+    const fs::path name =
+        place.parent_path() /
+        percent_encoded(fmt::format("{}/{}", place.filename().native(), fmt::join(globs, "\n")));
+    if (const auto copy = is_there(place) ? remote.open_beside(name) : nullptr) {
+        manifest::Manifest paths;
+        paths.name = place.filename();
+        for (const LocalCopy::File& file : copy->files()) {
+            paths.single_file = file.on_disk == copy->content();
+            paths.files.emplace_back().path = file.listed.path;
+        }
+        if (const auto link = link_in_the_way(place.parent_path(), {}, paths)) throw link_error(*link);
         for (const LocalCopy::File& file : copy->files()) {
             std::error_code downloaded_again;
             fs::create_directories(fs::path(file.on_disk).parent_path(), downloaded_again);
             fs::create_hard_link(delivered_path(*copy, file, place), file.on_disk, downloaded_again);
         }
     }
-    return remote.open_beside(place);
+    return remote.open_beside(name);
 }
 
-bool is_delivered(const LocalCopy& copy, const fs::path& place) {
-    return std::ranges::all_of(copy.files(), [&](const LocalCopy::File& file) {
-        return file.stored.verified && is_same_inode(file.on_disk, delivered_path(copy, file, place));
-    });
+bool is_delivered(const LocalCopy& copy, const LocalCopy::File& file, const fs::path& place) {
+    return file.stored.verified && is_same_inode(file.on_disk, delivered_path(copy, file, place));
 }
 
 bool has_extra_files(const LocalCopy& copy, const fs::path& place) {
@@ -46,7 +64,37 @@ bool has_extra_files(const LocalCopy& copy, const fs::path& place) {
     return std::ranges::count_if(fs::recursive_directory_iterator(place), is_file) > std::ssize(copy.files());
 }
 
-void deliver_copy(const LocalCopy& copy, const fs::path& place, bool replace) {
+/// Gives the copy's files and directories the owners and permissions of those that they replace.
+void keep_access(const LocalCopy& copy, const fs::path& place, bool of_directories) {
+    UpdatePlan::Paths files;
+    std::set<std::string> directories;
+    for (const LocalCopy::File& file : copy.files()) {
+        const fs::path old = delivered_path(copy, file, place);
+        const std::string path = old == place ? "" : file.listed.path;
+        if (fs::is_regular_file(old) && !is_same_inode(file.on_disk, old)) files.insert(path);
+        for (std::string_view above = path; of_directories && !above.empty();)
+            directories.emplace(above = parent_of(above));
+    }
+    adopt_access(copy.content(), place, files);
+    for (const std::string& path : directories)
+        if (fs::is_directory(place / path) && !is_untrusted(place / path))
+            copy_attributes(place / path, copy.content() / path);
+}
+
+/// Leaves all other files of the directory alone.
+void deliver_files(const LocalCopy& copy, const fs::path& place, bool replace) {
+    for (const LocalCopy::File& file : copy.files()) {
+        const fs::path path = place / file.listed.path;
+        if (is_same_inode(file.on_disk, path)) continue;
+        make_directories(path.parent_path());
+        int reason = rename_to_free_name(file.on_disk, path);
+        if (reason == EEXIST && replace)
+            reason = ::rename(file.on_disk.c_str(), path.c_str()) == 0 ? 0 : errno;
+        if (reason != 0) throw file_error(path.string(), reason);
+    }
+}
+
+void deliver_whole(const LocalCopy& copy, const fs::path& place, bool replace) {
     const fs::path old = copy.directory() / "old";
     delete_recursively(old);
     int reason = replace ? exchange_names(copy.content(), place) : rename_to_free_name(copy.content(), place);
@@ -68,13 +116,20 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
     make_directories(options.target);
     const fs::path place = fs::absolute(options.target / job.facts.name).lexically_normal();
     const bool exists = is_there(place);
-    const auto copy = open_with_delivered(remote, place);
-    const bool has_all = is_delivered(*copy, place);
-    const bool has_more = has_all && has_extra_files(*copy, place);
+    const bool adds_files = !options.files.empty() && fs::is_directory(place);
+    const auto copy = open_with_delivered(remote, place, options.files);
+    const auto is_there_already = [&](const LocalCopy::File& file) {
+        return is_delivered(*copy, file, place);
+    };
+    const bool has_all = std::ranges::all_of(copy->files(), is_there_already);
+    const bool has_more = has_all && !adds_files && has_extra_files(*copy, place);
+    const bool replaces = !adds_files ? exists : std::ranges::any_of(copy->files(), [&](const auto& file) {
+        return is_there(place / file.listed.path) && !is_there_already(file);
+    });
     DownloadResult result{place, copy->total_bytes()};
     job.facts.bytes = result.bytes;
     result.already_complete = has_all && !(has_more && options.force);
-    if (result.already_complete || (exists && !options.force)) {
+    if (result.already_complete || (replaces && !options.force)) {
         delete_recursively(copy->content());
         if (!has_all)
             throw Error(ExitCode::kMismatch, place.string(),
@@ -84,7 +139,7 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
             job.warn()(place.string() + " contains files that the URL lacks: " + options.advice.extra_files);
         return job.report.done(job.facts, result);
     }
-    if (exists) require_no_mount(place, true);
+    if (exists) require_no_mount(place, !adds_files);
     remote.prepare(*copy, nullptr);
     result.downloaded = copy->missing_bytes();
     auto watch = [&, bytes = std::uint64_t{0}, moved_at = Clock::now()](const auto& progress) mutable {
@@ -94,7 +149,10 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
         return job.on_hashed()(progress);
     };
     RangeFetcher(copy, SourceCheck({})).finish(watch, job.warn());
-    deliver_copy(*copy, place, exists);
+    if (exists) keep_access(*copy, place, !adds_files);
+    if (options.sync) flush_existing(copy->content());
+    adds_files ? deliver_files(*copy, place, options.force) : deliver_whole(*copy, place, exists);
+    if (options.sync && adds_files) flush_existing(place);
     delete_recursively(copy->content());
     result.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
     job.report.done(job.facts, result);

@@ -59,6 +59,25 @@ class GetFromStore(ProgramTest):
         self.assertTrue(self.get("s3://models/llm/weights")["already_complete"])
         self.get("hf://org/llm", "--files", "sub/*")
         self.assertEqual(read_files(self.place), {"sub/config": b"{}"})
+        (self.place / "notes").write_bytes(b"mine")
+        self.get("hf://org/llm", "--files", "weights")
+        self.assertTrue(self.get("hf://org/llm", "--files", "sub/*")["already_complete"])
+        self.upload({**self.files, "sub/config": b"[]"})
+        self.get("hf://org/llm", "--files", "sub/*", code=6)
+        self.get("hf://org/llm", "--files", "sub/*", "--force")
+        self.assertEqual(read_files(self.place), {"notes": b"mine", "sub/config": b"[]", "weights": self.files["weights"]})
+
+    def test_private_content_stays_private_and_a_link_is_refused(self):
+        self.get("hf://org/llm")
+        modes = {self.place: 0o700, self.place / "sub": 0o750, self.place / "sub/config": 0o600}
+        for path, mode in modes.items():
+            path.chmod(mode)
+        self.upload({**self.files, "sub/config": b"[]"})
+        self.get("hf://org/llm", "--force")
+        self.assertEqual(({path: path.stat().st_mode & 0o777 for path in modes}, read_files(self.place)), (modes, self.files))
+        self.place.symlink_to(self.place.rename(self.folder / "elsewhere"))
+        self.assertIn("symbolic link", self.get("hf://org/llm", "--force", code=5))
+        self.assertTrue(self.place.is_symlink())
 
     def test_wrong_bytes_get_no_name(self):
         self.hub.faults.append(Fault("config", wrong_at=0))
