@@ -290,26 +290,27 @@ paths:
     post:
       tags: [tracker]
       operationId: forgetHost
-      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release; with `?change`, takes the outcome of a change
+      summary: With `?forget`, removes a host from the channel's list; with `?watcher`, takes a heartbeat of `publish --watch`; with `?recover`, takes a lost release; with `?change`, takes the outcome of a change; with `?rollout`, completes and returns the record of a rollout
       description: >-
         `?forget` needs the role `operate`, and lasts until the host reports again. The status is 409 if several hosts have the name.
         `?watcher` gives 409 while a watcher with another `source` is running.
-        `?watcher` and `?change` need the role `publish` where the tracker has a token file.
+        `?rollout` gives 404 unless the channel's last rollout is of that release.
+        `?watcher`, `?change` and `?rollout` need the role `publish` where the tracker has a token file.
         The body of `?change` is a signed change (dev/channel-format.md). The status is 200 if the tracker has it already, or has a later one.
         `?recover` answers `send_release`, and needs no role. Its body is that release with its manifest, as `?release=DIGEST` returns it. The
         status is 403 for any other release, and 409 if the tracker lacks no release. A host that lacks it too sends an empty body. The body may exceed 1 MiB for 16 s after `send_release`.
       security: [{}, {bearer: []}, {channel: []}]
       requestBody:
         required: true
-        description: The host's name or id, the heartbeat, the release, or the change
+        description: The host's name or id, the heartbeat, the release, the change, or the job's figures
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
           text/plain: {schema: {type: string}}
-          application/json: {schema: {$ref: "#/components/schemas/WatcherReport"}}
+          application/json: {schema: {anyOf: [{$ref: "#/components/schemas/WatcherReport"}, {$ref: "#/components/schemas/RolloutJob"}]}}
       responses:
         "200":
-          description: The host as it was listed, or an empty object for a heartbeat
-          content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Host"}, {type: object, maxProperties: 0}]}}}
+          description: The host as it was listed, the record of the rollout, or an empty object for a heartbeat
+          content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Host"}, {$ref: "#/components/schemas/Rollout"}, {type: object, maxProperties: 0}]}}}
         "201": {description: "The recovered release or the change is on the disk", content: {application/json: {schema: {type: object, maxProperties: 0}}}}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
@@ -332,7 +333,7 @@ paths:
     get:
       tags: [tracker]
       operationId: listHosts
-      summary: All daemons that report to this tracker
+      summary: All daemons that have reported in the last week, also to a tracker that shares Redis with this one
       security: [{}, {bearer: []}, {basic: []}]
       description: It needs the same role as the list of channels. `?brief` leaves out `channels`.
       responses:
@@ -557,6 +558,9 @@ components:
               change: {$ref: "#/components/schemas/Change"}
               hosts: {type: object, description: How many hosts are in which state, additionalProperties: {type: integer}}
               watcher: {$ref: "#/components/schemas/Watcher"}
+              verdict: {$ref: "#/components/schemas/Verdict"}
+              problems: {$ref: "#/components/schemas/Problems"}
+              summary: {$ref: "#/components/schemas/HostSummary"}
               download:
                 type: [object, "null"]
                 description: The mean progress of the hosts, and the time that the slowest one needs; null if none is downloading
@@ -618,6 +622,11 @@ components:
         interval: {type: integer, minimum: 1, maximum: 300, default: 300, description: the maximum number of seconds until its next report}
         percent: {type: number, minimum: 0, maximum: 100, description: "of the release's bytes, while it is fetching"}
         bytes_per_second: {type: integer, minimum: 0, description: while it is fetching}
+        cause: {type: string, maxLength: 64, description: "what limits the download, or has limited it longest: disk, link, peers, tracker or rationed"}
+        bottleneck: {type: string, maxLength: 500, description: "the same for people. Unlike `why`, it is no problem"}
+        download_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
+        check_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
+        health_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
     Host:
       type: object
       description: A host's last report with the tracker's assessment; see HostReport for the keys that are not described
@@ -628,8 +637,12 @@ components:
           enum: [failed, silent, behind, waiting, fetching, switched, fetched, healthy, pinned]
           description: >-
             `silent`: no report for three of its intervals. `behind`: it has not reported on the current release, or reports another digest
-            for its number. `pinned`: it is healthy with the release to which it is pinned. Otherwise the reported state.
-        attention: {type: boolean, description: "true if it has a problem, has failed, is silent, or is far behind the others"}
+            for its number. `pinned`: it is healthy with the release to which it is pinned. `failed` also for a problem of the whole host. Otherwise the reported state.
+        release_state: {type: string, description: "`state` without the problems of the whole host. Rollouts go by this"}
+        attention: {type: boolean, description: "true if it has a problem, has failed, is silent, or is far behind the others. A normal download, check or warm-up is no reason"}
+        stale: {type: boolean, description: "no report for two of its intervals, so its figures are old"}
+        staged: {type: boolean, description: "it has the release, and serves the earlier one until its wave comes"}
+        zone: {type: string}
         percent: {type: [number, "null"]}
         bytes_per_second: {type: [integer, "null"]}
         interval: {type: integer, description: absent if the host does not report it}
@@ -644,14 +657,71 @@ components:
         host: {type: string}
         name: {type: string}
         zone: {type: string}
-        version: {type: string, description: empty until its first report after the tracker's start}
+        version: {type: string, description: empty if it is unknown}
         labels: {type: array, items: {type: string}}
         free_bytes: {type: [integer, "null"]}
         state: {type: string, description: the worst state of its channels}
         percent: {type: [number, "null"]}
         problem: {type: string}
         seen_at: {type: integer}
-        channels: {type: array, items: {type: object, properties: {name: {type: string}, current: {type: integer}, state: {type: string}}}}
+        attention: {type: boolean, description: "true if it has a `problem`"}
+        stale: {type: boolean}
+        channels:
+          type: array
+          items:
+            type: object
+            description: The channel's name, and the other keys as in Host
+            required: [name, current, newest, state, why, percent, labels, attention, stale, staged]
+    Verdict: {type: string, enum: [problem, rolling out, staged, healthy, empty]}
+    Problems:
+      type: array
+      description: What needs attention in a channel; empty unless its verdict is `problem`
+      items:
+        type: object
+        required: [kind, text]
+        properties: {kind: {type: string, enum: [hosts, change, watcher, head, root, release]}, text: {type: string}}
+    HostSummary: {type: object, description: "`healthy` includes the `staged` hosts that have no problem", required: [total, healthy, staged, attention]}
+    PhaseSeconds: {type: [number, "null"], minimum: 0, description: "The time that a host has spent in a phase of the release; null: unknown, as after a restart of its daemon"}
+    RolloutJob:
+      type: object
+      required: [release]
+      properties: {release: {type: integer, minimum: 0}, origin_bytes: {type: integer, minimum: 0}}
+    RolloutHosts:
+      type: array
+      items:
+        type: object
+        required: [host, name, state, why, download_seconds, check_seconds, health_seconds]
+        properties:
+          download_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
+          check_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
+          health_seconds: {$ref: "#/components/schemas/PhaseSeconds"}
+    Rollout:
+      type: object
+      description: >-
+        The record of a publish, rollout or rollback. A staged release and its waves have one. Times are Unix seconds with a fraction. The counts of hosts are those of the
+        last wave. `slowest` has up to 5 hosts, and `failed` and `silent` up to 10.
+      required: [sequence, action, release, digest, name, note, size, user, outcome, returned_to, began_at, ended_at, updated_at, seconds, waves, hosts, ready, failed_count,
+                 silent_count, slowest, failed, silent, cause, cause_host, cause_text, origin_bytes, origin_copies]
+      properties:
+        sequence: {type: integer, description: of its first head}
+        action: {type: string, enum: [publish, rollout, rollback]}
+        outcome: {type: string, enum: [in progress, staged, finished, failed, undone, superseded, sent], description: "`sent`: no job waited, and no host followed"}
+        returned_to: {type: integer, description: "the release to which an undone one has returned; otherwise 0"}
+        ended_at: {type: [number, "null"]}
+        seconds: {type: number, description: without the wait between staging and the first wave}
+        waves:
+          type: array
+          minItems: 1
+          items:
+            type: object
+            description: Its hosts were at work until `ready_at`, and soaked until `ended_at`. Both are null until then
+            required: [name, user, sequence, began_at, ready_at, ended_at, hosts, ready]
+        slowest: {$ref: "#/components/schemas/RolloutHosts"}
+        failed: {$ref: "#/components/schemas/RolloutHosts"}
+        silent: {$ref: "#/components/schemas/RolloutHosts"}
+        cause: {type: string, description: "download, disk, link, peers, tracker, rationed, check, health, soak, failure or silent; empty if it is unknown"}
+        origin_bytes: {type: [integer, "null"], description: null unless `publish` has waited for the hosts}
+        origin_copies: {type: [number, "null"]}
     ChannelFacts:
       type: object
       anyOf:
@@ -662,6 +732,9 @@ components:
             head_lifetime: {$ref: "#/components/schemas/HeadLifetime"}
             watcher: {$ref: "#/components/schemas/Watcher"}
             change: {$ref: "#/components/schemas/Change"}
+            verdict: {$ref: "#/components/schemas/Verdict"}
+            problems: {$ref: "#/components/schemas/Problems"}
+            summary: {$ref: "#/components/schemas/HostSummary"}
             max_body_bytes: {type: integer, description: The largest body that the tracker takes from this caller}
             awaits_reports:
               type: boolean
@@ -673,7 +746,10 @@ components:
             now: {type: integer, description: "the tracker's clock, by which `seen_at` is to be read"}
             hosts: {type: array, items: {$ref: "#/components/schemas/Host"}}
         - required: [events]
-          properties: {events: {type: array, items: {type: object, required: [at, from, what]}}}
+          properties:
+            now: {type: integer}
+            events: {type: array, items: {type: object, required: [at, from, what]}}
+            rollouts: {type: array, maxItems: 100, description: the oldest first, items: {$ref: "#/components/schemas/Rollout"}}
     Bencoded: {type: string, pattern: "^d[\\s\\S]*e$"}
     Error:
       type: object

@@ -56,10 +56,12 @@ constexpr auto kTick = std::chrono::milliseconds(1000 / kTicksASecond);
 /// Wall time at the start plus steady time since: a clock that is set must not expire a fleet.
 class Clock {
   public:
+    [[nodiscard]] std::chrono::nanoseconds since_1970() const {
+        return wall_.time_since_epoch() + steady() - start_;
+    }
     [[nodiscard]] UnixSeconds now() const {
         return static_cast<UnixSeconds>(
-            std::chrono::duration_cast<std::chrono::seconds>(wall_.time_since_epoch() + steady() - start_)
-                .count());
+            std::chrono::duration_cast<std::chrono::seconds>(since_1970()).count());
     }
 
   private:
@@ -87,14 +89,13 @@ struct Parts {
     const UdpResponder* responder = nullptr;
     Journal* journal = nullptr;  ///< none with --db :memory:
     Sharing* sharing = nullptr;  ///< none without --shared
-    const Channels* channels = nullptr;
 
     /// True when every change so far is on the disk, or where there is no store.
     [[nodiscard]] bool persist() const { return journal == nullptr || journal->flush(); }
-    [[nodiscard]] Vitals vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds now) const;
+    [[nodiscard]] Vitals vitals(const SwarmTable& swarms, UnixSeconds started) const;
 };
 
-Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds now) const {
+Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started) const {
     Vitals vitals;
     vitals.started = started;
     vitals.totals = swarms.totals();
@@ -129,13 +130,6 @@ Vitals Parts::vitals(const SwarmTable& swarms, UnixSeconds started, UnixSeconds 
     if (sharing != nullptr) sharing->add_to(vitals);
     if (const auto certificate = server->certificate()) vitals.certificate_expires = certificate->end;
     vitals.resident_bytes = metrics::resident_bytes();
-    vitals.channel_hosts = count_hosts(*channels, now);
-    for (const ChannelView& view : channels->table.all()) {
-        vitals.channel_expiries.push_back(
-            {view.name, view.root_expires, view.head_expires, view.head_lifetime});
-        if (const auto watcher = channels->hosts.watcher(view.name))
-            vitals.watcher_states.emplace(view.name, watcher->state(now));
-    }
     return vitals;
 }
 
@@ -165,7 +159,13 @@ void load_channels(SqliteStore& store, Channels& channels) {
     };
     store.load_channels([&](const ChannelRecord& record) { restore(record.name, record); },
                         [&](const ReleaseRecord& record) { restore(record.channel, record); });
-    store.load_hosts([&](const HostRecord& record) { channels.hosts.restore(record); });
+    store.load_reports([&](const ReportRecord& record) {
+        try {
+            if (ReportSource* const source = channels.reports_of(record.kind)) source->restore(record);
+        } catch (const Error& failure) {
+            log::error("a report cannot be restored", {{"id", record.id}, {"error", failure.what()}});
+        }
+    });
     store.load_events(ChannelLog::kMost, [&](const EventRecord& record) { channels.log.restore(record); });
 }
 
@@ -324,14 +324,15 @@ void run_service(const Config& config) {
     while (config.shared && swarm_options.tracker == 0) swarm_options.tracker = random_bits();
     SwarmTable swarms(swarm_options, random_bits);
     Channels channels;
+    channels.rollouts.use_clock(
+        [&clock] { return std::chrono::duration<double>(clock.since_1970()).count(); });
     ChannelFeed feed(channels);
     AllChanges changes(swarms, feed);
     AccessControl access(access_options_of(config));
 
     // The status pages tell about parts that are made after them.
     Parts parts;
-    parts.channels = &channels;
-    const auto vitals = [&, started = clock.now()] { return parts.vitals(swarms, started, now()); };
+    const auto vitals = [&, started = clock.now()] { return parts.vitals(swarms, started); };
     const std::unique_ptr<Leases> leases = make_leases(config);
     Api api(swarms, access, channels, *leases, config.admin_token, now, vitals,
             [&parts] { return parts.persist(); });
@@ -369,7 +370,9 @@ void run_service(const Config& config) {
         journal = std::make_unique<Journal>(changes, *store, now);
         parts.journal = journal.get();
         // A host reports only once that it leaves. Many may leave together, so no request waits for the disk.
-        channels.hosts.on_forgotten([&parts] { parts.journal->start_flush(); });
+        const auto flush = [&parts] { parts.journal->start_flush(); };
+        channels.hosts.on_forgotten(flush);
+        channels.followers.on_forgotten(flush);
         journal->start();
     }
     std::unique_ptr<Sharing> sharing;
@@ -412,6 +415,8 @@ void run_service(const Config& config) {
         look_at_certificate();
         if (tick % (kTicksASecond * 60) == 0) {
             channels.hosts.expire(clock.now());
+            channels.followers.expire(clock.now());
+            channels.watchers.expire(clock.now());
             // Without a database nobody takes what is to be written: it would grow for ever.
             if (Changes unwanted; !journal) changes.take_changes(unwanted);
         }

@@ -50,6 +50,13 @@ void Sharing::take(const ChannelRecord& record, const std::vector<ReleaseRecord>
     }
 }
 
+bool Sharing::take(const ReportRecord& record) try {
+    tables_.channels.merge(record);
+    return true;
+} catch (const Error&) {
+    return false;
+}
+
 void Sharing::start(bool optional) {
     const std::string name = "Redis at " + address_.to_string();
     try {

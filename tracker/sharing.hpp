@@ -57,7 +57,7 @@ class Sharing final : ChangeSource, ChangeSink, shared::ChannelSink {
     void take(const RemovedPeer& removed) override { tables_.swarms.merge(removed); }
     // Their news of channels. Nothing of it is believed that is not signed by the root's keys.
     void take(const ChannelRecord& record, const std::vector<ReleaseRecord>& releases) override;
-    void take(const HostRecord& record) override { tables_.channels.merge(record); }
+    bool take(const ReportRecord& record) override;
     void take(const EventRecord& record) override { tables_.channels.merge(record); }
     void remove_channel(const std::string& name) override {
         tables_.channels.remove(name);

@@ -97,9 +97,7 @@ WaitCalls printing_calls(const std::string& channel, std::int64_t release, bool 
                          const StopSignal& stop) {
     const auto print_event = [channel, release, json](const RolloutEvent& event) {
         nlohmann::ordered_json out{{"event", event.name}, {"channel", channel}, {"release", release}};
-        for (const auto& [name, count] : event.counts) out[name] = count;
-        if (!event.skipped.empty()) out["skipped_hosts"] = event.skipped;
-        if (!event.pinned.empty()) out["pinned_hosts"] = event.pinned;
+        out.update(event.fields());
         fmt::print("{}\n", json ? dump_json(out) : event.text);
         std::fflush(stdout);
     };
@@ -133,19 +131,21 @@ struct RollbackCommand : RollbackOptions {
     bool json = false;
 };
 
-void print_rollback(const RolledBack& back, bool json) {
-    if (json) {
-        using Json = nlohmann::ordered_json;
-        return print_json(Json{{"channel", back.head.channel},
-                               {"release", back.head.release},
-                               {"before", back.from != 0 ? Json(back.from) : Json()},
-                               {"sequence", back.head.sequence},
-                               {"already", back.already}});
-    }
+nlohmann::ordered_json rollback_json(const RolledBack& back) {
+    using Json = nlohmann::ordered_json;
+    return {{"channel", back.head.channel},
+            {"release", back.head.release},
+            {"before", back.from != 0 ? Json(back.from) : Json()},
+            {"sequence", back.head.sequence},
+            {"already", back.already}};
+}
+
+void print_rollback(const RolledBack& back) {
     fmt::print("{}rolled back: {} to release {} from {}\n", back.already ? "already " : "", back.head.channel,
                back.head.release,
                back.from != 0 ? std::to_string(back.from) : "a release revoked by a new root");
     if (back.already) fmt::print("an earlier job has returned the channel; --release goes back further\n");
+    std::fflush(stdout);
 }
 
 void run_rollback(const RollbackCommand& given) {
@@ -154,12 +154,20 @@ void run_rollback(const RollbackCommand& given) {
     const StopSignal stop;
     const Publisher publisher(with_operator_keys(options.publisher), Signs::kHeads, print_warning);
     WaitCalls calls = printing_calls(publisher.root().name, 0, false, stop);
-    if (options.json) calls.on_event = [](const RolloutEvent&) {};  // the output stays one document
-    const auto print = [&](const RolledBack& back) {
-        print_rollback(back, options.json);
-        std::fflush(stdout);
+    if (!options.json) return roll_back(publisher, options, calls, print_rollback, stop);
+    // The output is one document, also if the wait fails.
+    nlohmann::ordered_json document;
+    calls.on_event = [&](const RolloutEvent& event) {
+        if (event.name == "result") document.update(event.fields());
     };
-    roll_back(publisher, options, calls, print, stop);
+    const auto keep = [&](const RolledBack& back) { document = rollback_json(back); };
+    try {
+        roll_back(publisher, options, calls, keep, stop);
+    } catch (const Error&) {
+        if (!document.is_null()) print_json(document);
+        throw;
+    }
+    print_json(document);
 }
 
 /// @param wait  null: the command always waits

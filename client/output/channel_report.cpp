@@ -7,6 +7,7 @@
 #include <cmath>
 #include <ranges>
 
+#include "channel/rollout_record.hpp"
 #include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
 #include "common/text/hex.hpp"
@@ -143,6 +144,12 @@ void print_channel_log(const json& log) {
     for (const json& entry : log.at("events"))
         fmt::print("{}  {}  {}\n", utc(entry.value("at", std::int64_t{0})), text_cell(entry, "from"),
                    text_cell(entry, "what"));
+    for (const json& entry : log.value("rollouts", json::array())) {
+        const channel::RolloutRecord record = channel::read_rollout(entry);
+        fmt::print("\n{}  {} of release {} by {}\n  {}\n", utc(static_cast<std::int64_t>(record.began_at)),
+                   printable(record.action), record.release, printable(record.user),
+                   fmt::join(channel::describe_rollout(record), "\n  "));
+    }
 }
 
 void print_following(const remote::Replies<json>& replies, bool as_json) {

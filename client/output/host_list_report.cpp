@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "client/channels/tracker_api/channel_trackers.hpp"
-#include "client/channels/tracker_api/rollout_waves.hpp"
 #include "client/output/channel_cells.hpp"
 #include "client/output/print.hpp"
 #include "common/text/units.hpp"
@@ -64,10 +62,12 @@ Table release_table(const json& status) {
 }
 
 /// "3 of 5 hosts healthy, 1 fetching, 1 silent"
-std::string state_counts(const json& hosts) {
+std::string state_counts(const json& summary, const json& hosts) {
     std::map<std::string, std::size_t> counts;
-    for (const json& host : hosts) ++counts[text_cell(host, "state")];
-    std::string text = fmt::format("{} of {} healthy", counts["healthy"], count_of(hosts.size(), "host"));
+    for (const json& host : hosts)
+        ++counts[host.value("staged", false) ? "staged" : text_cell(host, "state")];
+    std::string text = fmt::format("{} of {} healthy", summary.at("healthy").get<std::size_t>(),
+                                   count_of(summary.at("total").get<std::size_t>(), "host"));
     for (const auto& [state, count] : counts)
         if (state != "healthy") text += fmt::format(", {} {}", count, state);
     return text;
@@ -99,16 +99,19 @@ void print_channel_list(const json& channels) {
                  {"RELEASE", Table::kRight},
                  {"HOSTS", Table::kRight},
                  {"HEALTHY", Table::kRight},
-                 {"WATCHER", Table::kLeft, 0, 0, true}});
+                 {"WATCHER", Table::kLeft, 0, 0, true},
+                 wrapped_column("PROBLEM", true)});
     for (const json& one : channels) {
         const json& release = one.at("release");
         const json watcher = one.value("watcher", json());
-        const json states = one.value("hosts", json::object());
-        std::uint64_t hosts = 0;
-        for (const json& count : states) hosts += count.get<std::uint64_t>();
+        const json& summary = one.at("summary");
+        std::string problems;
+        for (const json& problem : one.at("problems"))
+            problems += (problems.empty() ? "" : "; ") + text_cell(problem, "text");
         table.add({text_cell(one, "name"), release.is_null() ? "-" : release_cell(release, "number"),
-                   std::to_string(hosts), std::to_string(states.value("healthy", std::uint64_t{0})),
-                   watcher.is_null() ? "" : text_cell(watcher, "state")});
+                   std::to_string(summary.at("total").get<std::size_t>()),
+                   std::to_string(summary.at("healthy").get<std::size_t>()),
+                   watcher.is_null() ? "" : text_cell(watcher, "state"), problems});
     }
     print_table(table);
 }
@@ -119,22 +122,21 @@ void print_channel_status(const std::string& name, const json& status, const jso
     if (release.is_null()) {
         fmt::print("{} has no current release; {} it\n", name,
                    count_of(hosts.size(), "host") + (hosts.size() == 1 ? " follows" : " follow"));
-        if (std::ranges::any_of(hosts,
-                                [](const json& host) { return host.value("current", std::int64_t{0}) != 0; }))
-            fmt::print("hosts keep their release, but new hosts get none: publish again\n");
         if (!status.value("releases", json::array()).empty())
             fmt::print("'shoal rollout' makes one of these the current one:\n{}",
                        release_table(status).text(terminal_width()));
     } else {
         fmt::print("{} release {}, sequence {}: {}\n", name, number,
-                   status.value("sequence", std::int64_t{0}), state_counts(hosts));
+                   status.value("sequence", std::int64_t{0}), state_counts(status.at("summary"), hosts));
         if (const json wave = status.value("wave", json()); wave.is_object()) print_wave(wave);
         if (const json change = status.value("change", json()); change.is_object())
             fmt::print("last change: {}\n", text_cell(change, "text"));
         print_table(release_table(status));
     }
-    if (const auto notice = expiry_of(status, now))
-        fmt::print("{}: run 'shoal channel renew {}'\n", notice->text, name);
+    // The watcher and the hosts have more detailed lines of their own.
+    for (const json& problem : status.at("problems"))
+        if (problem.at("kind") != "watcher" && problem.at("kind") != "hosts")
+            fmt::print("{}\n", text_cell(problem, "text"));
     if (const json watcher = status.value("watcher", json()); watcher.is_object()) print_watcher(watcher);
     if (std::any_of(hosts.begin(), hosts.end(),
                     [](const json& host) { return host.at("attention") == true; }))

@@ -304,16 +304,9 @@ void Report::published(const ContentFacts& content, const Published& result) {
                          result.release));
 }
 
-void Report::hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
-                            std::int64_t release, const std::string& text,
-                            const std::vector<std::pair<std::string, std::size_t>>& counts,
-                            const std::vector<std::string>& skipped, const std::vector<std::string>& pinned) {
-    if (!json_) return tell(text);
-    Json object = event(name, content, {{"channel", channel}, {"release", release}});
-    for (const auto& [key, count] : counts) object[key] = count;
-    if (!skipped.empty()) object["skipped_hosts"] = skipped;
-    if (!pinned.empty()) object["pinned_hosts"] = pinned;
-    print(object);
+void Report::hosts_reported(const ContentFacts& content, const std::string& name, const std::string& text,
+                            const nlohmann::ordered_json& fields) {
+    json_ ? print(event(name, content, fields)) : tell(text);
 }
 
 void Report::stopped(const ContentFacts& content, std::uint64_t uploaded) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -75,10 +76,8 @@ class Report final : public GetListener {
     void shared_folder(const std::filesystem::path& torrents, std::size_t count);
     void published(const ContentFacts& content, const Published& result);
     /// The result of waiting for a channel's hosts.
-    void hosts_reported(const ContentFacts& content, const std::string& name, const std::string& channel,
-                        std::int64_t release, const std::string& text,
-                        const std::vector<std::pair<std::string, std::size_t>>& counts,
-                        const std::vector<std::string>& skipped, const std::vector<std::string>& pinned);
+    void hosts_reported(const ContentFacts& content, const std::string& name, const std::string& text,
+                        const nlohmann::ordered_json& fields);
     /// A line for people, which --json and --quiet leave out.
     void tell(const std::string& text);
     /// The session ends well.

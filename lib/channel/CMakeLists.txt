@@ -13,9 +13,11 @@ add_library(shoal_channel STATIC
   release.cpp
   release_item.cpp
   release_manifest.cpp
+  reports.cpp
+  rollout_record.cpp
   root.cpp
   root_draft.cpp
   wave.cpp)
 target_link_libraries(shoal_channel
   PUBLIC shoal_common
-  PRIVATE shoal_manifest OpenSSL::Crypto shoal_warnings)
+  PRIVATE shoal_manifest OpenSSL::Crypto nlohmann_json::nlohmann_json shoal_warnings)

@@ -16,8 +16,8 @@ std::optional<ExpiryNotice> expiry_notice(UnixSeconds root_expires, UnixSeconds 
         constexpr std::int64_t kMaxShown = std::int64_t{1} << 40;
         const std::string time =
             format_duration(std::chrono::seconds(std::min(std::abs(at - now), kMaxShown)));
-        if (at > now) return ExpiryNotice{false, fmt::format("the {} expires in {}", what, time)};
-        return ExpiryNotice{true, fmt::format("the {} expired {} ago, so {}", what, time, consequence)};
+        if (at > now) return ExpiryNotice{false, fmt::format("the {} expires in {}", what, time), what};
+        return ExpiryNotice{true, fmt::format("the {} expired {} ago, so {}", what, time, consequence), what};
     };
     const auto root = notice("root", root_expires, "hosts accept no release");
     const bool head_is_due = head_expires != 0 && head_expires - now <= head_lifetime / 3;

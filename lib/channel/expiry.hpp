@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "channel/root.hpp"
 
@@ -12,8 +13,9 @@ namespace shoal::channel {
 inline constexpr std::int64_t kRootRenewalPeriod = std::int64_t{30} * 24 * 3600;
 
 struct ExpiryNotice {
-    bool expired = false;  ///< false: it will soon
-    std::string text;      ///< for people, without advice
+    bool expired = false;         ///< false: it will soon
+    std::string text;             ///< for people, without advice
+    std::string_view document{};  ///< "head" or "root"
 };
 
 /// Returns the most urgent notice, or nothing if no renewal is due. A head is due in the last third of its

@@ -23,6 +23,17 @@ std::string label_problem(std::string_view label) {
     return plain ? "" : "may contain only letters, digits, '.', '_' and '-'";
 }
 
+std::string describe_wave(const Wave& wave) {
+    if (wave.share == kBuckets) return "everybody";
+    std::string words;
+    for (const std::string& label : wave.labels)
+        words += fmt::format("{}label {}", words.empty() ? "" : ", ", label);
+    if (wave.share > 0)
+        words += fmt::format("{}{:g} %", words.empty() ? "" : ", ",
+                             100.0 * static_cast<double>(wave.share) / kBuckets);
+    return words;
+}
+
 bool is_for_nobody(const Wave& wave) {
     return wave.share == 0 && wave.labels.empty();
 }

@@ -45,6 +45,9 @@ std::int64_t bucket_of(std::string_view channel, std::string_view host);
 /// Empty for what may be a label: letters, digits, '.', '_', '-'. Else what is wrong with it.
 std::string label_problem(std::string_view label);
 
+/// Returns a text such as "label canary, 10 %".
+std::string describe_wave(const Wave& wave);
+
 /// Has nobody to switch yet? All fetch it.
 bool is_for_nobody(const Wave& wave);
 bool is_in(const Wave& wave, std::string_view channel, std::string_view host,

@@ -493,9 +493,11 @@ tests:
   - name: one watcher is silent, and another one was stopped
     interval: 1m
     input_series:
-      - series: 'shoal_tracker_channel_watcher{instance="t",channel="cam",state="silent"}'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="cam",kind="watcher"}'
         values: '1x20'
-      - series: 'shoal_tracker_channel_watcher{instance="t",channel="old",state="stopped"}'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="old",kind="watcher"}'
+        values: '0x20'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="old",kind="change"}'
         values: '1x20'
     alert_rule_test:
       - eval_time: 4m
@@ -506,13 +508,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "t", channel: "cam"}
             exp_annotations: {summary: 'The watcher of cam is failing or silent'}
+      - eval_time: 6m
+        alertname: ShoalReleaseFailed
+        exp_alerts:
+          - exp_labels: {severity: "warning", instance: "t", channel: "old"}
+            exp_annotations: {summary: 'The last release of old has failed or is lost'}
   - name: a host of a channel is silent, and another one downloads
     interval: 1m
     input_series:
-      - series: 'shoal_tracker_channel_hosts{instance="t",channel="app",release="1",state="silent"}'
+      - series: 'shoal_tracker_hosts_needing_attention{instance="t",state="silent"}'
         values: '2x20'
-      - series: 'shoal_tracker_channel_hosts{instance="t",channel="app",release="2",state="fetching"}'
-        values: '1x20'
+      - series: 'shoal_tracker_hosts_needing_attention{instance="t",state="fetching"}'
+        values: '0x20'
     alert_rule_test:
       - eval_time: 4m
         alertname: ShoalHostsUnhealthy
@@ -520,23 +527,23 @@ tests:
       - eval_time: 6m
         alertname: ShoalHostsUnhealthy
         exp_alerts:
-          - exp_labels: {severity: "warning", instance: "t", channel: "app", state: "silent"}
-            exp_annotations: {summary: '2 hosts of app are in the state silent'}
+          - exp_labels: {severity: "warning", instance: "t", state: "silent"}
+            exp_annotations: {summary: '2 hosts in the state silent need attention'}
   - name: of two heads that live for three hours, one is renewed after 130 minutes, and a third lives for a week
     interval: 1m
     input_series:
       - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="app"}'
         values: '10800x200'
-      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="app"}'
-        values: '10800x200'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="app",kind="head"}'
+        values: '0x120 1x80'
       - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="cam"}'
         values: '10800x129 18600x70'
-      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="cam"}'
-        values: '10800x200'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="cam",kind="head"}'
+        values: '0x120 1x8 0x70'
       - series: 'shoal_tracker_channel_head_expiry_timestamp_seconds{instance="t",channel="llm"}'
         values: '604800x200'
-      - series: 'shoal_tracker_channel_head_lifetime_seconds{instance="t",channel="llm"}'
-        values: '604800x200'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="llm",kind="head"}'
+        values: '0x200'
     alert_rule_test:
       - eval_time: 125m
         alertname: ShoalChannelHeadExpires
@@ -558,6 +565,8 @@ tests:
     input_series:
       - series: 'shoal_tracker_channel_root_expiry_timestamp_seconds{instance="t",channel="app"}'
         values: '2592600x30'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="app",kind="root"}'
+        values: '0x10 1x20'
     alert_rule_test:
       - eval_time: 15m
         alertname: ShoalChannelRootExpires
@@ -572,6 +581,8 @@ tests:
     input_series:
       - series: 'shoal_tracker_channel_root_expiry_timestamp_seconds{instance="t",channel="app"}'
         values: '60x19 31536000x10'
+      - series: 'shoal_tracker_channel_problem{instance="t",channel="app",kind="root"}'
+        values: '1x19 0x10'
     alert_rule_test:
       - eval_time: 10m
         alertname: ShoalChannelRootExpires

@@ -19,6 +19,7 @@ from __future__ import annotations
 
 import base64
 import collections
+import dataclasses
 import contextlib
 import hashlib
 import http.client
@@ -42,6 +43,7 @@ from dataclasses import dataclass
 from typing import IO, Any, Callable, Iterable, Mapping, Optional, Union
 
 __all__ = ["Assignment", "Daemon", "FileChange", "Following", "NotFound", "PushFailed", "Refused", "Release", "ReleaseRejected", "Rollback", "Rollout",
+           "RolloutHost", "RolloutRecord", "RolloutWave",
            "ShoalError", "TimedOut", "Torrent", "TorrentFailed", "Tracker", "Unreachable", "assign", "channel_status", "diff", "follow", "publish", "push",
            "rollback", "rollout", "wait"]
 
@@ -84,6 +86,8 @@ class TorrentFailed(ShoalError):
 class ReleaseRejected(ShoalError):
     """A host rejected the channel's release, for example because its check failed."""
 
+    record: Optional[RolloutRecord] = None  #: of the publish, rollout or rollback that it stopped
+
 
 class PushFailed(ShoalError):
     """`failed` has the reason of each host that did not get the content."""
@@ -95,6 +99,8 @@ class PushFailed(ShoalError):
 
 class TimedOut(ShoalError):
     """The content was not ready in time. After Daemon.wait, `torrent` is the torrent's last status; otherwise it is None."""
+
+    record: Optional[RolloutRecord] = None  #: of a publish, rollout or rollback
 
     def __init__(self, torrent: Optional[Torrent], text: str = "") -> None:
         super().__init__(text if torrent is None else f"{torrent.name}: timed out with {100 * torrent.progress:.0f}% downloaded")
@@ -574,8 +580,64 @@ class Tracker:
         return answer
 
 
-def _error_of(code: int, text: str) -> ShoalError:
-    return ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text) if code == _DEADLINE else ShoalError(text)
+@dataclass(frozen=True)
+class RolloutHost:
+    """The seconds are None where they are unknown, as after a restart of the host's daemon."""
+
+    host: str  #: its id
+    name: str
+    state: str
+    why: str
+    download_seconds: Optional[float]
+    check_seconds: Optional[float]
+    health_seconds: Optional[float]
+
+
+@dataclass(frozen=True)
+class RolloutWave:
+    """Times are seconds since 1970. From `ready_at` to `ended_at`, the wave has soaked."""
+
+    name: str
+    began_at: float
+    ready_at: Optional[float]
+    ended_at: Optional[float]
+    hosts: int
+    ready: int
+
+
+@dataclass(frozen=True)
+class RolloutRecord:
+    """Where the time of a rollout went, as the tracker has recorded it."""
+
+    outcome: str  #: in progress, staged, finished, failed, undone, superseded or sent
+    seconds: float
+    waves: tuple[RolloutWave, ...]
+    slowest: tuple[RolloutHost, ...]
+    failed: tuple[RolloutHost, ...]
+    silent: tuple[RolloutHost, ...]
+    cause: str  #: what has taken the most time, such as download, disk, check, health or soak
+    cause_host: str
+    origin_copies: Optional[float]
+
+    @staticmethod
+    def _of(result: Mapping[str, Any]) -> Optional[RolloutRecord]:
+        def build(kind: Any, found: Mapping[str, Any]) -> Any:
+            return kind(*(found[one.name] for one in dataclasses.fields(kind)))
+
+        if not (record := result.get("rollout")):
+            return None
+        kinds = {"waves": RolloutWave, "slowest": RolloutHost, "failed": RolloutHost, "silent": RolloutHost}
+        lists = {key: tuple(build(kind, one) for one in record[key]) for key, kind in kinds.items()}
+        built: RolloutRecord = build(RolloutRecord, {**record, **lists})
+        return built
+
+
+def _error_of(code: int, text: str, result: Mapping[str, Any]) -> ShoalError:
+    if code not in (_HOSTS_FAILED, _DEADLINE):
+        return ShoalError(text)
+    error = ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text)
+    error.record = RolloutRecord._of(result)
+    return error
 
 
 class _Publisher:
@@ -590,12 +652,15 @@ class _Publisher:
             raise ShoalError(f"{os.fspath(arguments[0])}: {failure.strerror}: install the package shoal") from failure
         assert self._process.stdout is not None
         self._output: IO[bytes] = self._process.stdout
+        self.result: dict[str, Any] = {}  #: that event, once it was read
         self._reader = threading.Thread(target=collections.deque, args=(self._output, 0), daemon=True)
 
     def wait_for(self, *names: str) -> dict[str, Any]:
         """Returns the next event that has one of these names. Raises the command's error if it ends first."""
         for line in self._output:
             event: dict[str, Any] = json.loads(line)
+            if event["event"] == "result":
+                self.result = event
             if event["event"] in names:
                 return event
         raise self._failure()
@@ -620,7 +685,7 @@ class _Publisher:
         code = self._process.wait()
         self._errors.seek(0)
         text = self._errors.read().decode(errors="replace").strip() or f"shoal publish ended with the exit code {code}"
-        return _error_of(code, text)
+        return _error_of(code, text, self.result)
 
 
 class Release:
@@ -632,6 +697,7 @@ class Release:
         self.name = str(published["name"])
         self.hash = str(published["info_hash"])
         self.new = published["event"] == "published"  #: false where the current release had this content already
+        self.record = RolloutRecord._of(command.result)  #: None if the command has not waited for the hosts
         self._command = command
 
     def __enter__(self) -> Release:
@@ -667,6 +733,7 @@ def publish(channel: Union[str, os.PathLike[str]], content: Union[str, os.PathLi
         published = command.wait_for("published", "published_already", "switched")
         if published.get("waits"):
             command.wait_for("healthy", "fetched")
+            command.wait_for("result")
     except BaseException:
         command.stop()
         raise
@@ -681,10 +748,20 @@ def _run(*arguments: Union[str, os.PathLike[str]]) -> subprocess.CompletedProces
         raise ShoalError(f"{os.fspath(arguments[0])}: {failure.strerror}: install the package shoal") from failure
 
 
+def _result_in(output: str) -> Mapping[str, Any]:
+    """Returns the JSON document with the key `rollout`, of one or several."""
+    while output := output.lstrip():
+        document, end = json.JSONDecoder().raw_decode(output)
+        if "rollout" in document:
+            return dict(document)
+        output = output[end:]
+    return {}
+
+
 def _output(*arguments: Union[str, os.PathLike[str]]) -> str:
     done = _run(*arguments)
     if done.returncode != 0:
-        raise _error_of(done.returncode, done.stderr.strip())
+        raise _error_of(done.returncode, done.stderr.strip(), _result_in(done.stdout) if done.returncode in (_HOSTS_FAILED, _DEADLINE) else {})
     return done.stdout
 
 
@@ -768,6 +845,7 @@ class Rollout:
     healthy: int  #: the hosts that run it
     skipped: tuple[str, ...]  #: the names of silent hosts
     pinned: tuple[str, ...]
+    record: Optional[RolloutRecord] = dataclasses.field(default=None, repr=False, compare=False)
 
 
 def rollout(channel: Union[str, os.PathLike[str]], release: int, *, waves: str = "", options: Iterable[str] = (),
@@ -775,7 +853,8 @@ def rollout(channel: Union[str, os.PathLike[str]], release: int, *, waves: str =
     """Switches the hosts to a release in waves such as "label=canary,100%". Raises ReleaseRejected if hosts fail, and TimedOut at the --deadline."""
     output = _output(program, "rollout", channel, str(release), *(["--waves", waves] if waves else []), "--json", *options)
     last = [event for event in map(json.loads, output.splitlines()) if event["event"] in ("healthy", "fetched")][-1]
-    return Rollout(last["channel"], last["release"], last.get("healthy", 0), tuple(last.get("skipped_hosts", ())), tuple(last.get("pinned_hosts", ())))
+    return Rollout(last["channel"], last["release"], last.get("healthy", 0), tuple(last.get("skipped_hosts", ())), tuple(last.get("pinned_hosts", ())),
+                   RolloutRecord._of(_result_in(output)))
 
 
 @dataclass(frozen=True)
@@ -784,10 +863,11 @@ class Rollback:
     release: int  #: to which the hosts have returned
     before: Optional[int]
     already: bool  #: an earlier job had returned the channel
+    record: Optional[RolloutRecord] = dataclasses.field(default=None, repr=False, compare=False)
 
 
 def rollback(channel: Union[str, os.PathLike[str]], release: int = 0, *, options: Iterable[str] = (),
              program: Union[str, os.PathLike[str]] = "shoal") -> Rollback:
     """Returns a channel to the last stable release, or to `release`, and waits for the hosts. Raises as rollout() does."""
     done = json.loads(_output(program, "rollback", channel, *(["--release", str(release)] if release else []), "--wait", "--json", *options))
-    return Rollback(done["channel"], done["release"], done["before"], done["already"])
+    return Rollback(done["channel"], done["release"], done["before"], done["already"], RolloutRecord._of(done))

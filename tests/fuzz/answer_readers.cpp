@@ -109,10 +109,7 @@ std::vector<std::string> batches() {
     swarm.counts = {{1, 2}};
     Changes channels;
     channels.removed_channels = {"old"};
-    HostRecord host;
-    host.channel = "models";
-    host.host = host.state = "healthy";
-    channels.hosts.push_back(host);
+    channels.reports.push_back({"follower", "models", "a", "{}"});
     EventRecord event;
     event.channel = "models";
     event.what = "published";

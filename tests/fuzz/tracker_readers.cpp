@@ -65,7 +65,7 @@ bool read_request(std::string_view bytes) {
 
 bool read_api(std::string_view bytes) {
     const bool registration = takes([&] { tracker::read_registration(bytes); });
-    const bool report = takes([&] { tracker::read_host_report("a/b", bytes); });
+    const bool report = takes([&] { tracker::receive_follower("a/b", bytes, 0); });
     const auto torrents = tracker::parse_torrent_query(bytes);
     static_cast<void>(tracker::parse_peer_query(bytes));
     return registration || report || std::holds_alternative<tracker::TorrentQuery>(torrents);

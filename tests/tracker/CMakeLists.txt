@@ -12,4 +12,4 @@ shoal_unit_test(tracker_tests
 shoal_unit_test(channel_table_tests
   LIBRARIES shoal_tracker_channels shoal_manifest
   SOURCES channels/channel_feed_test.cpp channels/channel_recovery_test.cpp channels/channel_table_test.cpp
-    channels/package_handout_test.cpp)
+    channels/attention_test.cpp channels/package_handout_test.cpp channels/report_table_test.cpp channels/rollout_history_test.cpp)

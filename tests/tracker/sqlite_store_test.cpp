@@ -104,11 +104,11 @@ TEST(SqliteStore, KeepsWhatBelongsToAChannelAsLongAsThat) {
     const test::TemporaryFolder folder;
     const ReleaseRecord first{"camera", "\x01", 100, "package"};
     const ReleaseRecord waits{"camera", "\x03", 0, "next"};  // no head has named it yet: the newest one
-    const HostRecord host{"camera", "id", "node1", "a,b", "failed", "why", 1, 2, 3, 4, 5, "10.0.0.1 srv"};
+    const ReportRecord host{"follower", "camera", "id", "{}"};
     Changes changes;
     changes.channels = {{"camera", "root", "", ""}};
     changes.releases = {{"camera", "\x02", 101, "other"}, waits, first};
-    changes.hosts = {host, {"camera", "gone", "", "", "", "", 0, 0, 0, 0, 0}};
+    changes.reports = {host, {"host", "", "id", "{}"}};
     for (const char* const what : {"one", "two", "three"})
         changes.events.push_back({"camera", 1, "::1", what});
     {
@@ -116,16 +116,16 @@ TEST(SqliteStore, KeepsWhatBelongsToAChannelAsLongAsThat) {
         store.apply(changes, kNow);
         Changes more;
         more.removed_releases = {changes.releases.front()};
-        more.removed_hosts = {changes.hosts.back()};
+        more.removed_reports = {changes.reports.back()};
         store.apply(more, kNow);
     }
     const auto all = [&](SqliteStore& store) {
         std::vector<ReleaseRecord> releases;
-        std::vector<HostRecord> hosts;
+        std::vector<ReportRecord> hosts;
         std::vector<std::string> events;
         store.load_channels([](const ChannelRecord&) {},
                             [&](const ReleaseRecord& record) { releases.push_back(record); });
-        store.load_hosts([&](const HostRecord& record) { hosts.push_back(record); });
+        store.load_reports([&](const ReportRecord& record) { hosts.push_back(record); });
         store.load_events(2, [&](const EventRecord& record) { events.push_back(record.what); });
         return std::tuple(releases, hosts, events);
     };
@@ -135,7 +135,7 @@ TEST(SqliteStore, KeepsWhatBelongsToAChannelAsLongAsThat) {
     changes = {};
     changes.removed_channels = {"camera"};
     store.apply(changes, kNow);
-    EXPECT_EQ(all(store), std::tuple(std::vector<ReleaseRecord>(), std::vector<HostRecord>(),
+    EXPECT_EQ(all(store), std::tuple(std::vector<ReleaseRecord>(), std::vector<ReportRecord>(),
                                      std::vector<std::string>()));
 }
 
@@ -210,7 +210,7 @@ TEST(SqliteStore, BringsAnOlderLayoutUpToDate) {
         SQLite::Database database((folder / "db").native(), SQLite::OPEN_READWRITE);
         for (const char* column : {"registered", "name", "size", "hybrid"})
             database.exec(std::string("ALTER TABLE swarm DROP COLUMN ") + column);
-        for (const char* table : {"channel", "channel_release", "channel_host", "channel_event"})
+        for (const char* table : {"channel", "channel_release", "report", "channel_event"})
             database.exec(std::string("DROP TABLE ") + table);
         database.exec("PRAGMA user_version = 1");
     }

@@ -23,8 +23,8 @@ void append(Changes& to, const Changes& from) {
     append(to.channels, from.channels);
     append(to.removed_releases, from.removed_releases);
     append(to.releases, from.releases);
-    append(to.removed_hosts, from.removed_hosts);
-    append(to.hosts, from.hosts);
+    append(to.removed_reports, from.removed_reports);
+    append(to.reports, from.reports);
     append(to.events, from.events);
 }
 
@@ -34,17 +34,16 @@ void forget_removed(Changes& waiting, const Changes& news) {
         const auto of_it = [&name](const auto& record) { return record.channel == name; };
         std::erase_if(waiting.channels, [&name](const ChannelRecord& record) { return record.name == name; });
         std::erase_if(waiting.releases, of_it);
-        std::erase_if(waiting.hosts, of_it);
+        std::erase_if(waiting.reports, of_it);
         std::erase_if(waiting.events, of_it);
     }
     for (const ReleaseRecord& gone : news.removed_releases)
         std::erase_if(waiting.releases, [&gone](const ReleaseRecord& record) {
             return record.channel == gone.channel && record.digest == gone.digest;
         });
-    for (const HostRecord& gone : news.removed_hosts)
-        std::erase_if(waiting.hosts, [&gone](const HostRecord& record) {
-            return record.channel == gone.channel && record.host == gone.host;
-        });
+    for (const ReportRecord& gone : news.removed_reports)
+        std::erase_if(waiting.reports,
+                      [&gone](const ReportRecord& record) { return record.key() == gone.key(); });
 }
 
 void follow(Changes& waiting, const Changes& news) {
@@ -52,11 +51,11 @@ void follow(Changes& waiting, const Changes& news) {
     append(waiting, news);
 }
 
-void keep_last_of_each(std::vector<HostRecord>& reports) {
-    std::set<std::pair<std::string, std::string>> seen;
-    std::vector<HostRecord> kept;
+void keep_last_of_each(std::vector<ReportRecord>& reports) {
+    std::set<std::tuple<std::string, std::string, std::string>> seen;
+    std::vector<ReportRecord> kept;
     for (auto report = reports.rbegin(); report != reports.rend(); ++report)
-        if (seen.emplace(report->channel, report->host).second) kept.push_back(std::move(*report));
+        if (seen.emplace(report->key()).second) kept.push_back(std::move(*report));
     std::reverse(kept.begin(), kept.end());
     reports = std::move(kept);
 }
@@ -77,10 +76,7 @@ void leave_out(Changes& news, const Changes& heard) {
     leave_out(news.releases, heard.releases, [](const ReleaseRecord& one, const ReleaseRecord& other) {
         return one.channel == other.channel && one.digest == other.digest;
     });
-    leave_out(news.hosts, heard.hosts, [](HostRecord one, const HostRecord& other) {
-        one.place = other.place;
-        return one == other;
-    });
+    leave_out(news.reports, heard.reports, kEqual);
     leave_out(news.events, heard.events, kEqual);
 }
 
@@ -89,14 +85,14 @@ void leave_out(Changes& news, const Changes& heard) {
 void ChannelFeed::look(const Changes* heard) {
     Changes news;
     channels_.table.take_changes(news);
-    channels_.hosts.take_changes(news);
+    for (ReportSource* const source : channels_.reports()) source->take_changes(news);
     channels_.log.take_changes(news);
     if (news.empty()) return;
     follow(for_database_, news);
     // While the database cannot be written nobody takes these, and anybody may report again and again.
-    if (for_database_.hosts.size() > 2 * hosts_waiting_) {
-        keep_last_of_each(for_database_.hosts);
-        hosts_waiting_ = for_database_.hosts.size();
+    if (for_database_.reports.size() > 2 * reports_waiting_) {
+        keep_last_of_each(for_database_.reports);
+        reports_waiting_ = for_database_.reports.size();
     }
     if (!shares_) return;
     if (heard != nullptr) leave_out(news, *heard);
@@ -108,7 +104,7 @@ void ChannelFeed::take_changes(Changes& changes) {
     const Lock lock(mutex_);
     look();
     append(changes, std::exchange(for_database_, {}));
-    hosts_waiting_ = 0;
+    reports_waiting_ = 0;
 }
 
 void ChannelFeed::ForTrackers::take_changes(Changes& changes) {
@@ -122,7 +118,7 @@ void ChannelFeed::share() {
     look();
     shares_ = true;
     channels_.table.touch_all();
-    channels_.hosts.touch_all();
+    for (ReportSource* const source : channels_.reports()) source->touch_all();
     for (const ChannelView& channel : channels_.table.all())
         append(for_others_.events, channels_.log.of(channel.name));
 }
@@ -143,11 +139,13 @@ bool ChannelFeed::merge(const ChannelRecord& record, const std::vector<ReleaseRe
     return news;
 }
 
-void ChannelFeed::merge(const HostRecord& record) {
+void ChannelFeed::merge(const ReportRecord& record) {
     Changes heard;
-    heard.hosts = {record};
+    heard.reports = {record};
     hear(heard, [&] {
-        if (channels_.table.find(record.channel)) channels_.hosts.merge(record);
+        ReportSource* const source = channels_.reports_of(record.kind);
+        if (source != nullptr && (source == &channels_.hosts || channels_.table.find(record.channel)))
+            source->merge(record);
     });
 }
 
@@ -162,11 +160,7 @@ void ChannelFeed::merge(const EventRecord& record) {
 void ChannelFeed::remove(const std::string& channel) {
     Changes heard;
     heard.removed_channels = {channel};
-    hear(heard, [&] {
-        if (!channels_.table.remove(channel)) return;
-        channels_.hosts.forget_channel(channel);
-        channels_.log.forget_channel(channel);
-    });
+    hear(heard, [&] { channels_.remove(channel); });
 }
 
 }  // namespace shoal::tracker

@@ -26,7 +26,8 @@ class ChannelFeed final : public ChangeSource {
     // What another tracker tells.
     /// As ChannelTable::merge().
     bool merge(const ChannelRecord& record, const std::vector<ReleaseRecord>& releases);
-    void merge(const HostRecord& record);
+    /// Throws Error for a damaged one.
+    void merge(const ReportRecord& record);
     void merge(const EventRecord& record);
     void remove(const std::string& channel);
 
@@ -53,8 +54,8 @@ class ChannelFeed final : public ChangeSource {
     // Not taken yet.
     Changes for_database_ SHOAL_GUARDED_BY(mutex_);
     Changes for_others_ SHOAL_GUARDED_BY(mutex_);
-    /// Different hosts in `for_database_` at the last count. It holds at most twice as many reports.
-    std::size_t hosts_waiting_ SHOAL_GUARDED_BY(mutex_) = 0;
+    /// Different reports in `for_database_` at the last count. It holds at most twice as many.
+    std::size_t reports_waiting_ SHOAL_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace shoal::tracker

@@ -40,13 +40,14 @@ bool ChannelRecovery::is_starting(std::int64_t now) const {
     return now >= started_at_ && now - started_at_ < kFollowerInterval;
 }
 
-bool ChannelRecovery::awaits_reports(std::string_view channel, const std::vector<HostRecord>& hosts,
+bool ChannelRecovery::awaits_reports(std::string_view channel,
+                                     const std::vector<channel::FollowerReport>& hosts,
                                      std::int64_t now) const {
     // The report may have gone to a tracker that shares Redis with this one.
-    const auto has_confirmed = [this](const HostRecord& host) {
+    const auto has_confirmed = [this](const channel::FollowerReport& host) {
         return host.sequence > 0 && host.seen_at > started_at_;
     };
-    const auto was_stored = [this](const HostRecord& host) {
+    const auto was_stored = [this](const channel::FollowerReport& host) {
         return host.sequence > 0 || host.seen_at < started_at_;
     };
     const Lock lock(mutex_);

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "channel/reports.hpp"
 #include "common/base/mutex.hpp"
-#include "tracker/model/record.hpp"
 
 namespace shoal::tracker {
 
@@ -25,7 +25,8 @@ class ChannelRecovery {
     /// @param recovered  it has brought a later head
     void report_taken(std::string_view channel, bool recovered, std::int64_t now);
     /// Whether followers may soon bring a later head or missing releases, or add themselves to the hosts.
-    [[nodiscard]] bool awaits_reports(std::string_view channel, const std::vector<HostRecord>& hosts,
+    [[nodiscard]] bool awaits_reports(std::string_view channel,
+                                      const std::vector<channel::FollowerReport>& hosts,
                                       std::int64_t now) const;
 
     /// True at most once in a few seconds, so that not every follower uploads the manifest.

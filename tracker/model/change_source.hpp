@@ -28,14 +28,14 @@ struct Changes {
     std::vector<ChannelRecord> channels;
     std::vector<ReleaseRecord> removed_releases;  ///< channel and digest
     std::vector<ReleaseRecord> releases;
-    std::vector<HostRecord> removed_hosts;  ///< channel and host
-    std::vector<HostRecord> hosts;
+    std::vector<ReportRecord> removed_reports;  ///< without JSON
+    std::vector<ReportRecord> reports;
     std::vector<EventRecord> events;  ///< to be added to those before
 
     [[nodiscard]] std::size_t size() const {
         return removed_swarms.size() + swarms.size() + removed_peers.size() + peers.size() +
                removed_channels.size() + channels.size() + removed_releases.size() + releases.size() +
-               removed_hosts.size() + hosts.size() + events.size();
+               removed_reports.size() + reports.size() + events.size();
     }
     [[nodiscard]] bool empty() const { return size() == 0; }
     void clear() {
@@ -47,8 +47,8 @@ struct Changes {
         channels.clear();
         removed_releases.clear();
         releases.clear();
-        removed_hosts.clear();
-        hosts.clear();
+        removed_reports.clear();
+        reports.clear();
         events.clear();
     }
 };

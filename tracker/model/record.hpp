@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "tracker/model/announce.hpp"
@@ -106,37 +107,15 @@ struct EventRecord {
     bool operator==(const EventRecord&) const = default;
 };
 
-constexpr std::int64_t kWholeRelease = 1000;  ///< as HostRecord::permille
-/// The maximum of HostRecord::interval, and the interval of followers that report none.
-constexpr std::int64_t kMaxReportInterval = 300;
+/// A report of a host, a follower or a watcher, or the record of a rollout. Stores do not look into it.
+struct ReportRecord {
+    std::string kind;
+    std::string channel;  ///< empty for a host's own report
+    std::string id;
+    std::string json{};  ///< see channel/reports.hpp
 
-/// What a host says of a channel that it follows.
-struct HostRecord {
-    std::string channel;
-    std::string host;           ///< chosen by itself, another one on each
-    std::string name;           ///< of the machine
-    std::string labels;         ///< with commas between them
-    std::string state;          ///< "fetching", "fetched", "switched", "healthy", "failed" or "waiting"
-    std::string why;            ///< of a failure, or of what holds it up
-    std::int64_t current = 0;   ///< number of the release that it uses; 0: none
-    std::int64_t newest = 0;    ///< of the one that its state is about
-    std::int64_t sequence = 0;  ///< of the head that it knows
-    std::int64_t since = 0;     ///< in this state with this release; seconds since 1970
-    std::int64_t seen_at = 0;
-    /// The address that it reports from and a digest of its channel directory; empty: unknown. Trackers do
-    /// not share it with each other.
-    std::string place{};
-    /// The maximum time between two of its reports, in seconds; 0: not reported.
-    std::int64_t interval = 0;
-    std::int64_t permille = 0;    ///< of the release that it downloads
-    std::int64_t rate = 0;        ///< of that download, in bytes a second
-    std::string digest{};         ///< of the release `newest`, as 64 hex digits; empty: not reported
-    std::int64_t checked_at = 0;  ///< when its health program last passed; 0: it has none, or not yet
-    /// Differs for each run of a daemon, and so between clones. It is neither stored nor shared; empty:
-    /// unknown.
-    std::string instance{};
-
-    bool operator==(const HostRecord&) const = default;
+    [[nodiscard]] auto key() const { return std::tie(kind, channel, id); }
+    bool operator==(const ReportRecord&) const = default;
 };
 
 }  // namespace shoal::tracker

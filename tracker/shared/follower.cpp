@@ -164,7 +164,8 @@ void Follower::take_channels(const Changes& changes) {
     for (const std::string& name : changes.removed_channels) channels_.remove_channel(name);
     for (const ChannelRecord& changed : changes.channels)
         refused(shared::load_channel(*connection_, changed.name, channels_));
-    for (const HostRecord& host : changes.hosts) channels_.take(host);
+    for (const ReportRecord& report : changes.reports)
+        if (!channels_.take(report)) refused(1);
     for (const EventRecord& event : changes.events) channels_.take(event);
 }
 

@@ -18,8 +18,6 @@ namespace shoal::tracker::shared {
 namespace {
 
 constexpr std::string_view kReleasePrefix = "r:";
-// A host that was silent for a week is forgotten.
-constexpr std::string_view kHostsLive = "691200";
 // As ChannelLog::kMost.
 constexpr std::string_view kOldEvents = "-1001";
 
@@ -41,12 +39,21 @@ std::optional<ReleaseRecord> release_of(const std::string& channel, std::string_
                          std::string(value.substr(sizeof published_at))};
 }
 
+std::uint64_t load_reports(RedisConnection& connection, const std::string& channel, ChannelSink& sink) {
+    const RedisReply reply = connection.command({"HGETALL", key(kReportsKey, channel)});
+    std::uint64_t bad = 0;
+    for (const auto& [field, json] : pairs_of(*reply))
+        if (const auto record = read_report(channel, field, json); !record || !sink.take(*record)) ++bad;
+    return bad;
+}
+
 }  // namespace
 
 void write_channels(const Changes& changes,
                     const std::function<void(const RedisConnection::Arguments&)>& send) {
     for (const std::string& name : changes.removed_channels)
-        send({"DEL", key(kChannelKey, name), key(kHostsKey, name), key(kLogKey, name)});
+        send({"DEL", key(kChannelKey, name), key(kReportsKey, name), key(kOldHostsKey, name),
+              key(kLogKey, name)});
     for (const ReleaseRecord& record : changes.removed_releases)
         send({"HDEL", key(kChannelKey, record.channel), release_field(record)});
     for (const ChannelRecord& record : changes.channels) {
@@ -61,14 +68,10 @@ void write_channels(const Changes& changes,
         send(
             {"HSET", key(kChannelKey, record.channel), release_field(record), value.take() + record.package});
     }
-    for (const HostRecord& record : changes.removed_hosts)
-        send({"HDEL", key(kHostsKey, record.channel), record.host});
-    std::set<std::string_view> touched;
-    for (const HostRecord& record : changes.hosts) {
-        const std::string hosts = key(kHostsKey, record.channel);
-        send({"HSET", hosts, record.host, host_value(record)});
-        if (touched.insert(record.channel).second) send({"EXPIRE", hosts, kHostsLive});
-    }
+    for (const ReportRecord& record : changes.removed_reports)
+        send({"HDEL", key(kReportsKey, record.channel), report_field(record)});
+    for (const ReportRecord& record : changes.reports)
+        send({"HSET", key(kReportsKey, record.channel), report_field(record), record.json});
     for (const EventRecord& record : changes.events) {
         const std::string log = key(kLogKey, record.channel);
         send({"ZADD", log, std::to_string(record.at), event_value(record)});
@@ -107,21 +110,21 @@ std::uint64_t load_channels(RedisConnection& connection, ChannelSink& sink) {
     std::set<std::string> names;
     scan_keys(connection, kChannelKey,
               [&](const std::vector<std::string_view>& found) { names.insert(found.begin(), found.end()); });
-    std::uint64_t bad = 0;
+    std::uint64_t bad = load_reports(connection, {}, sink);
     for (const std::string& name : names) {
         bad += load_channel(connection, name, sink);
-        const auto each = [&](const RedisConnection::Arguments& command, const auto& read) {
-            const RedisReply reply = connection.command(command);
-            for (const redisReply* value : list_of(*reply)) {
-                if (const auto record = read(name, text_of(*value))) {
-                    sink.take(*record);
-                } else {
-                    ++bad;
-                }
-            }
-        };
-        each({"HVALS", key(kHostsKey, name)}, read_host);
-        each({"ZRANGE", key(kLogKey, name), "0", "-1"}, read_event);
+        const RedisReply old = connection.command({"HVALS", key(kOldHostsKey, name)});
+        for (const redisReply* value : list_of(*old))
+            if (const auto record = read_old_host(name, text_of(*value)); !record || !sink.take(*record))
+                ++bad;
+        bad += load_reports(connection, name, sink);
+        const RedisReply log = connection.command({"ZRANGE", key(kLogKey, name), "0", "-1"});
+        for (const redisReply* value : list_of(*log)) {
+            if (const auto record = read_event(name, text_of(*value)))
+                sink.take(*record);
+            else
+                ++bad;
+        }
     }
     return bad;
 }

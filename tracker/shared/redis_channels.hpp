@@ -12,7 +12,7 @@
 ///
 ///     shoal:channel:NAME  hash  `root`, `earlier`, `publication`, `ratchet`: as in ChannelRecord
 ///                               `r:DIGEST`: when a release was published (8 bytes), and its package
-///     shoal:hosts:NAME    hash  host -> host_value()
+///     shoal:reports:NAME  hash  report_field() -> JSON; without a name, the hosts' own reports
 ///     shoal:log:NAME      sorted set of event_value(), by time
 ///
 /// Every write sets a value, as all of RedisStore's.
@@ -23,7 +23,8 @@ class ChannelSink {
   public:
     virtual ~ChannelSink() = default;
     virtual void take(const ChannelRecord& record, const std::vector<ReleaseRecord>& releases) = 0;
-    virtual void take(const HostRecord& record) = 0;
+    /// Returns false for a damaged one.
+    virtual bool take(const ReportRecord& record) = 0;
     virtual void take(const EventRecord& record) = 0;
     virtual void remove_channel(const std::string& name) = 0;
 };
@@ -35,7 +36,7 @@ void write_channels(const Changes& changes,
 /// One channel and its releases; nothing where there is none. Throws RedisFailure.
 /// @return how many values were no records, as below
 std::uint64_t load_channel(RedisConnection& connection, const std::string& name, ChannelSink& sink);
-/// All channels, with their hosts and logs.
+/// All channels, with their reports and logs, and all hosts.
 std::uint64_t load_channels(RedisConnection& connection, ChannelSink& sink);
 
 }  // namespace shoal::tracker::shared

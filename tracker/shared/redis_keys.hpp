@@ -14,7 +14,8 @@ constexpr std::string_view kTrackers = "shoal:trackers";
 constexpr std::string_view kSwarm = "shoal:swarm:";
 constexpr std::string_view kPeers = "shoal:peers:";
 constexpr std::string_view kChannelKey = "shoal:channel:";
-constexpr std::string_view kHostsKey = "shoal:hosts:";
+constexpr std::string_view kReportsKey = "shoal:reports:";
+constexpr std::string_view kOldHostsKey = "shoal:hosts:";
 constexpr std::string_view kLogKey = "shoal:log:";
 constexpr std::string_view kLeaseKey = "shoal:lease:";
 

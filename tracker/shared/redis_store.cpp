@@ -324,11 +324,11 @@ void RedisStore::write_channel_parts(const Changes& changes) {
     part.channels = changes.channels;
     part.removed_releases = changes.removed_releases;
     part.releases = changes.releases;
-    part.removed_hosts = changes.removed_hosts;
+    part.removed_reports = changes.removed_reports;
     part.events = changes.events;
-    for (const HostRecord& host : changes.hosts) {
-        part.hosts.push_back(host);
-        if (part.hosts.size() >= kMostInPart) flush();
+    for (const ReportRecord& report : changes.reports) {
+        part.reports.push_back(report);
+        if (part.reports.size() >= kMostInPart) flush();
     }
     flush();
 }

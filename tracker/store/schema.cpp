@@ -15,7 +15,7 @@ namespace shoal::tracker {
 namespace {
 
 // Step i leads from version i to i + 1. A step that was released is never edited: add another one.
-constexpr std::array<const char*, 10> kMigrations{
+constexpr std::array<const char*, 11> kMigrations{
     R"(
 CREATE TABLE tracker (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -110,6 +110,32 @@ ALTER TABLE channel_host ADD COLUMN checked_at INTEGER NOT NULL DEFAULT 0;
 )",
     R"(
 ALTER TABLE channel ADD COLUMN change BLOB NOT NULL DEFAULT x'';  -- the signed record of its last change
+)",
+    R"(
+CREATE TABLE report (
+    kind TEXT NOT NULL,
+    channel TEXT NOT NULL,
+    id TEXT NOT NULL,
+    json TEXT NOT NULL,
+    PRIMARY KEY (channel, kind, id)
+);
+-- json_patch() leaves out what is NULL.
+INSERT INTO report SELECT 'follower', channel, host, json_patch('{}', json_object(
+    'host', host, 'name', name, 'place', place,
+    'labels', json(replace(replace('["' || replace(labels, ',', '","') || '"]', ',"@pinned"', ''),
+                           iif(labels = '', '""', '"@pinned"'), '')),
+    'pinned', json(iif(labels LIKE '%@pinned', 'true', 'false')),
+    'state', iif(state = 'replaced', 'waiting', state), 'hidden', json(iif(state = 'replaced', 'true', 'false')),
+    'why', why, 'current', current, 'newest', newest, 'digest', digest, 'sequence', sequence,
+    'percent', iif(state = 'fetching' AND report_interval > 0, permille / 10.0, NULL),
+    'bytes_per_second', iif(state = 'fetching' AND report_interval > 0, rate, NULL),
+    'interval', nullif(report_interval, 0), 'since', since, 'seen_at', seen_at, 'checked_at', checked_at))
+FROM channel_host WHERE host != 'publish --watch';
+INSERT INTO report SELECT 'watcher', channel, '', json_object(
+    'name', name, 'problem', why, 'source', digest, 'stopped', json(iif(labels = 'stopped', 'true', 'false')),
+    'interval', max(report_interval, 1), 'seen_at', seen_at)
+FROM channel_host WHERE host = 'publish --watch';
+DROP TABLE channel_host;
 )"};
 
 }  // namespace

@@ -205,16 +205,10 @@ void SqliteStore::load_channels(const std::function<void(const ChannelRecord&)>&
         });
 }
 
-void SqliteStore::load_hosts(const std::function<void(const HostRecord&)>& host) {
-    for_each_row(
-        "SELECT channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place, "
-        "report_interval, permille, rate, digest, checked_at FROM channel_host",
-        [&](SQLite::Statement& row) {
-            const auto text = [&](int column) { return text_at(row, column); };
-            const auto number = [&](int column) { return row.getColumn(column).getInt64(); };
-            host({text(0), text(1), text(2), text(3), text(4), text(5), number(6), number(7), number(8),
-                  number(9), number(10), text(11), number(12), number(13), number(14), text(15), number(16)});
-        });
+void SqliteStore::load_reports(const std::function<void(const ReportRecord&)>& report) {
+    for_each_row("SELECT kind, channel, id, json FROM report", [&](SQLite::Statement& row) {
+        report({text_at(row, 0), text_at(row, 1), text_at(row, 2), text_at(row, 3)});
+    });
 }
 
 void SqliteStore::load_events(std::size_t most, const std::function<void(const EventRecord&)>& event) {
@@ -311,7 +305,7 @@ void SqliteStore::write_peers(const Changes& changes) {
 void SqliteStore::write_channels(const Changes& changes) {
     for (const char* const sql :
          {"DELETE FROM channel WHERE name = ?", "DELETE FROM channel_release WHERE channel = ?",
-          "DELETE FROM channel_host WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"})
+          "DELETE FROM report WHERE channel = ?", "DELETE FROM channel_event WHERE channel = ?"})
         execute_each(sql, changes.removed_channels, [](auto run, const std::string& name) { run(name); });
     execute_each("INSERT OR REPLACE INTO channel VALUES (?, ?, ?, ?, ?, ?, ?, ?)", changes.channels,
                  [](auto run, const ChannelRecord& one) {
@@ -324,15 +318,10 @@ void SqliteStore::write_channels(const Changes& changes) {
                  [](auto run, const ReleaseRecord& one) {
                      run(one.channel, Blob{one.digest}, one.published_at, Blob{one.package});
                  });
-    execute_each("DELETE FROM channel_host WHERE channel = ? AND host = ?", changes.removed_hosts,
-                 [](auto run, const HostRecord& one) { run(one.channel, one.host); });
-    execute_each(
-        "INSERT OR REPLACE INTO channel_host VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-        changes.hosts, [](auto run, const HostRecord& one) {
-            run(one.channel, one.host, one.name, one.labels, one.state, one.why, one.current, one.newest,
-                one.sequence, one.since, one.seen_at, one.place, one.interval, one.permille, one.rate,
-                one.digest, one.checked_at);
-        });
+    execute_each("DELETE FROM report WHERE kind = ? AND channel = ? AND id = ?", changes.removed_reports,
+                 [](auto run, const ReportRecord& one) { run(one.kind, one.channel, one.id); });
+    execute_each("INSERT OR REPLACE INTO report VALUES (?, ?, ?, ?)", changes.reports,
+                 [](auto run, const ReportRecord& one) { run(one.kind, one.channel, one.id, one.json); });
     execute_each("INSERT INTO channel_event (channel, at, source, what) VALUES (?, ?, ?, ?)", changes.events,
                  [](auto run, const EventRecord& one) { run(one.channel, one.at, one.from, one.what); });
     execute_each(

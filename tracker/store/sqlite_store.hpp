@@ -33,8 +33,8 @@ class SqliteStore final : public Store {
     /// The channels, and then their releases in the order in which they were published; as load().
     void load_channels(const std::function<void(const ChannelRecord&)>& channel,
                        const std::function<void(const ReleaseRecord&)>& release);
-    /// What hosts said of their channels; as load().
-    void load_hosts(const std::function<void(const HostRecord&)>& host);
+    /// As load().
+    void load_reports(const std::function<void(const ReportRecord&)>& report);
     /// The last `most` of each channel, in their order; those before them are deleted. As load().
     void load_events(std::size_t most, const std::function<void(const EventRecord&)>& event);
     /// False while the file that was opened, or what SQLite keeps beside it, is no longer where it was:

@@ -13,7 +13,6 @@
 #include "common/text/dump_json.hpp"
 #include "manifest/manifest.hpp"
 #include "tracker/access/access_control.hpp"
-#include "tracker/channels/host_list.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 #include "tracker/web/api_query.hpp"
 #include "tracker/web/credentials.hpp"
@@ -141,7 +140,8 @@ void Api::publish() {
 
 Vitals Api::vitals_with_hosts() const {
     Vitals vitals = vitals_();
-    vitals.host_releases = host_releases(channel_state_, now_());
+    vitals.channels = &channel_state_;
+    vitals.now = now_();
     return vitals;
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "common/text/printable.hpp"
 
@@ -45,6 +46,16 @@ std::string describe_change(const ChannelView& view) {
     // Trackers that share Redis take lines of up to 2,000 bytes. The cut may split a character.
     constexpr std::size_t kMaxBytes = 1500;
     return printable(printable(line).substr(0, kMaxBytes));
+}
+
+nlohmann::ordered_json history_json(const Channels& channels, const std::string& name, std::int64_t now) {
+    nlohmann::ordered_json out{
+        {"now", now}, {"events", nlohmann::json::array()}, {"rollouts", nlohmann::json::array()}};
+    for (const EventRecord& event : channels.log.of(name))
+        out["events"].push_back({{"at", event.at}, {"from", event.from}, {"what", event.what}});
+    for (const channel::RolloutRecord& record : channels.rollouts.of(name))
+        out["rollouts"].push_back(channel::rollout_json(record));
+    return out;
 }
 
 }  // namespace shoal::tracker

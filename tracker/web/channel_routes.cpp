@@ -177,6 +177,8 @@ void ChannelRoutes::route(const http::Request& request, http::Response& response
     if (request.method == "POST" && request.query == "recover")
         return recover_release(request, name, response);
     if (request.method == "POST" && request.query == "change") return take_change(request, name, response);
+    if (request.method == "POST" && request.query == "rollout")
+        return conclude_rollout(request, name, response);
     if (request.method == "POST" && request.query == "forget") return forget_host(request, name, response);
     if (request.method == "DELETE") return remove(request, name, response);
     answer_method_not_allowed(response, "GET, HEAD, PUT, DELETE");
@@ -187,13 +189,13 @@ void ChannelRoutes::list(const http::Request& request, http::Response& response)
     const std::int64_t now = calls_.now();
     nlohmann::ordered_json out{{"now", now}, {"channels", nlohmann::json::array()}};
     for (const ChannelView& view : channels_.table.all()) {
-        std::vector<ListedHost> hosts = list_hosts(channels_.hosts, view, now);
-        nlohmann::ordered_json one = channel_status(view, hosts, channels_.hosts, now);
-        hosts = needing_attention(std::move(hosts));
+        const AssessedChannel assessed = assess_channel(channels_, view, now);
+        nlohmann::ordered_json one = channel_status(view, assessed, now);
+        std::vector<const ListedHost*> hosts = assessed.needing_attention();
         one["attention"] = {{"total", hosts.size()}, {"hosts", nlohmann::json::array()}};
         constexpr std::size_t kNamed = 10;
         hosts.resize(std::min(hosts.size(), kNamed));
-        for (const ListedHost& host : hosts) one["attention"]["hosts"].push_back(host_json(host));
+        for (const ListedHost* const host : hosts) one["attention"]["hosts"].push_back(host_json(*host));
         out["channels"].push_back(std::move(one));
     }
     answer_json(response, dump_json(out));
@@ -235,25 +237,21 @@ void ChannelRoutes::read(const http::Request& request, std::string_view name, ht
     if (query.starts_with("events")) return streams_.listen(*view, query == "events", calls_.now(), response);
     if (query == "status") {
         const std::int64_t now = calls_.now();
-        nlohmann::ordered_json out =
-            channel_status(*view, list_hosts(channels_.hosts, *view, now), channels_.hosts, now);
+        nlohmann::ordered_json out = channel_status(*view, assess_channel(channels_, *view, now), now);
         out["max_body_bytes"] = calls_.body_limit(request);
-        out["awaits_reports"] = recovery_.awaits_reports(name, channels_.hosts.of(name), now);
+        out["awaits_reports"] = recovery_.awaits_reports(name, channels_.followers.of(name), now);
         return answer_json(response, dump_json(out));
     }
     if (query == "hosts") {
+        channels_.rollouts.observe(*view);  // so that the record has what a job decides on
         const std::int64_t now = calls_.now();
         nlohmann::ordered_json out{{"now", now}, {"hosts", nlohmann::json::array()}};
-        for (const ListedHost& host : list_hosts(channels_.hosts, *view, now))
+        for (const ListedHost& host : assess_channel(channels_, *view, now).hosts)
             out["hosts"].push_back(host_json(host));
         return answer_json(response, dump_json(out));
     }
-    if (query == "log") {
-        nlohmann::ordered_json out{{"events", nlohmann::json::array()}};
-        for (const EventRecord& event : channels_.log.of(name))
-            out["events"].push_back({{"at", event.at}, {"from", event.from}, {"what", event.what}});
-        return answer_json(response, dump_json(out));
-    }
+    if (query == "log")
+        return answer_json(response, dump_json(history_json(channels_, view->name, calls_.now())));
     if (one_release) return read_release(request, *view, response);
     if (!view->package) return answer_error(response, 404, "this channel has no release yet");
     answer_publication(*view, query, response);
@@ -278,7 +276,7 @@ void ChannelRoutes::read_release(const http::Request& request, const ChannelView
         return signed_bytes(response, release->package);
     const auto count_hosts = [&] {
         std::size_t hosts = 0;
-        channels_.hosts.visit(view.name, [&](const HostRecord&) { ++hosts; });
+        channels_.followers.visit(view.name, [&](const FollowerReport&) { ++hosts; });
         return hosts;
     };
     const bool stalled = !request.header(channel::kStalledHeader).empty();
@@ -303,6 +301,7 @@ void ChannelRoutes::read_release(const http::Request& request, const ChannelView
 
 void ChannelRoutes::publish(const http::Request& request, std::string_view name, http::Response& response) {
     if (!calls_.allows(request, Role::kPublish, response)) return;
+    if (const auto before = channels_.table.find(name)) channels_.rollouts.observe(*before);
     const ChannelAnswer answer = request.query == "head"
                                      ? channels_.table.point(name, request.body, calls_.now())
                                      : channels_.table.publish(name, request.body, calls_.now());
@@ -319,6 +318,7 @@ void ChannelRoutes::published(const http::Request& request, std::string_view nam
     if (!view || !view->package) return;
     if (answer.outcome == ChannelAnswer::Outcome::kTaken)
         note(request, name, describe_head(*view).append(remark));
+    channels_.rollouts.follow(*view);
     calls_.published(view->release);
     streams_.send(*view, calls_.now());
 }
@@ -331,7 +331,20 @@ void ChannelRoutes::take_change(const http::Request& request, std::string_view n
     const auto view = channels_.table.find(name);
     if (answer.outcome == ChannelAnswer::Outcome::kTaken && view && view->change)
         note(request, name, describe_change(*view));
+    if (view) channels_.rollouts.observe(*view);
     confirm(answer, calls_.persist(), response);
+}
+
+void ChannelRoutes::conclude_rollout(const http::Request& request, std::string_view name,
+                                     http::Response& response) try {
+    if (!calls_.allows(request, Role::kPublish, response)) return;
+    const auto job = channel::read_rollout_job(channel::parse_report(request.body));
+    const auto record = channels_.rollouts.conclude(std::string(name), job.release, job.origin_bytes);
+    if (!record) return answer_error(response, 404, "the last rollout is not of this release");
+    if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
+    answer_json(response, dump_json(channel::rollout_json(*record)));
+} catch (const Error& failure) {
+    answer_error(response, 400, failure.what());
 }
 
 void ChannelRoutes::take_release(const http::Request& request, std::string_view name,
@@ -362,11 +375,9 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
     if (view && !may_use(request, name, Role::kReport)) return answer_error(response, 404, kNotShown);
     if (!view) answer_error(response, 404, kNotShown);
     try {
-        std::string head;
-        bool continues = false;
-        HostRecord host = read_host_report(name, request.body, now, &head, &continues);
+        auto [host, head, continues] = receive_follower(name, request.body, now);
         // After a restart, the earlier daemon does not report again. A clone does.
-        if (continues && channels_.hosts.has_other_instance(host))
+        if (continues && channels_.followers.has_other_instance(host))
             return answer_json(response, R"({"duplicate":true})");
         const bool has_head = host.sequence > 0;
         if (!view) return has_head ? recovery_.report_refused(name, now) : void();
@@ -379,14 +390,17 @@ void ChannelRoutes::take_report(const http::Request& request, std::string_view n
         }
         if (has_head) recovery_.report_taken(name, is_ahead && host.sequence > view->used.sequence, now);
         if (calls_.lacks_newest_secret(request)) note_missing_secret(host);
-        if (!host.place.empty()) host.place = request.remote.address.to_string() + " " + host.place;
-        if (const std::string advice = upgrade_advice(request); !advice.empty() && host.state != kLeftState) {
+        constexpr std::size_t kMaxPlace = 64;
+        if (!host.place.empty())
+            host.place = request.remote.address.to_string() + " " + host.place.substr(0, kMaxPlace);
+        if (const std::string advice = upgrade_advice(request);
+            !advice.empty() && host.state != channel::kLeftState) {
             host.state = "waiting";
             host.why = advice;
         }
-        if (host.state == kLeftState)
-            channels_.hosts.forget(host.channel, host.host, host.seen_at);
-        else if (!channels_.hosts.report(std::move(host)))
+        if (host.state == channel::kLeftState)
+            channels_.followers.forget(host.channel, host.host, host.seen_at);
+        else if (!channels_.followers.report(std::move(host)))
             return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
         answer_json(response, head.empty() ? "{}" : request_for_release(name, now));
     } catch (const Error& failure) {
@@ -426,15 +440,14 @@ void ChannelRoutes::take_heartbeat(const http::Request& request, std::string_vie
     if (!calls_.allows(request, Role::kPublish, response)) return;
     if (!channels_.table.find(name)) return answer_error(response, 404, "there is no such channel");
     try {
-        WatcherReport report = read_watcher_report(name, request.body);
-        report.seen_at = calls_.now();
-        if (const auto other = channels_.hosts.watcher(report.channel);
+        WatcherReport report = receive_watcher(name, request.body, calls_.now());
+        if (const auto other = channels_.watchers.find(report.channel);
             other && !other->stopped && other->state(report.seen_at) != "silent" && !other->source.empty() &&
             other->source != report.source)
             return answer_error(
                 response, 409,
                 "'publish --watch' on " + other->name + " already publishes another directory here");
-        channels_.hosts.report_watcher(report);
+        channels_.watchers.report(std::move(report));
     } catch (const Error& failure) {
         return answer_error(response, 400, failure.what());
     }
@@ -448,7 +461,7 @@ void ChannelRoutes::forget_host(const http::Request& request, std::string_view n
     if (!view) return answer_error(response, 404, "there is no such channel");
     constexpr std::size_t kShownCharacters = 100;
     const std::string shown = printable(request.body, kShownCharacters);
-    std::vector<ListedHost> hosts = list_hosts(channels_.hosts, *view, calls_.now());
+    std::vector<ListedHost> hosts = assess_channel(channels_, *view, calls_.now()).hosts;
     const bool is_id = std::any_of(hosts.begin(), hosts.end(),
                                    [&](const ListedHost& host) { return host.report.host == request.body; });
     std::erase_if(hosts, [&](const ListedHost& host) {
@@ -458,9 +471,9 @@ void ChannelRoutes::forget_host(const http::Request& request, std::string_view n
         return answer_error(response, 404, fmt::format("no host has the name or id '{}'", shown));
     if (hosts.size() > 1)
         return answer_error(response, 409, fmt::format("{} hosts have the name '{}'", hosts.size(), shown));
-    const HostRecord& host = hosts.front().report;
-    channels_.hosts.forget(host.channel, host.host, calls_.now());
-    machines_.forget(host.host);
+    const FollowerReport& host = hosts.front().report;
+    channels_.followers.forget(host.channel, host.host, calls_.now());
+    channels_.hosts.forget({}, host.host, calls_.now());
     note(request, name, fmt::format("host {} removed", printable(host.name, kShownCharacters)));
     if (!calls_.persist()) return answer_error(response, 503, kNotWritten);
     answer_json(response, dump_json(host_json(hosts.front())));
@@ -468,9 +481,7 @@ void ChannelRoutes::forget_host(const http::Request& request, std::string_view n
 
 void ChannelRoutes::remove(const http::Request& request, std::string_view name, http::Response& response) {
     if (!calls_.allows(request, Role::kOperate, response)) return;
-    if (!channels_.table.remove(name)) return answer_error(response, 404, "there is no such channel");
-    channels_.hosts.forget_channel(name);
-    channels_.log.forget_channel(name);
+    if (!channels_.remove(std::string(name))) return answer_error(response, 404, "there is no such channel");
     tell(name);
     if (!calls_.persist())
         return answer_error(response, 503,
@@ -483,7 +494,7 @@ void ChannelRoutes::hosts(const http::Request& request, http::Response& response
     const std::int64_t now = calls_.now();
     if (reads(request)) {
         if (calls_.allows(request, Role::kRead, response))
-            answer_hosts(machines_.list(channels_, now), request.query, now, response);
+            answer_hosts(assess_fleet(channels_, now), request.query, now, response);
     } else if (request.method != "POST") {
         answer_method_not_allowed(response, "GET, HEAD, POST");
     } else if (request.query == "events") {
@@ -491,7 +502,7 @@ void ChannelRoutes::hosts(const http::Request& request, http::Response& response
         streams_.listen_to_all(request.body, is_shown, calls_.is_trusted(request, Role::kReport), now,
                                response);
     } else {
-        take_host_reports(request, calls_.is_trusted(request, Role::kReport), machines_, channels_, now,
+        take_host_reports(request, calls_.is_trusted(request, Role::kReport), channels_, now,
                           std::bind_front(&ChannelRoutes::take_report, this), response);
     }
 }
@@ -502,6 +513,7 @@ void ChannelRoutes::tell(std::string_view name) {
 }
 
 void ChannelRoutes::remind() {
+    channels_.rollouts.observe_all();
     handout_.expire(calls_.now());
     uploads_.expire(calls_.now());
     constexpr unsigned kEvery = 15;

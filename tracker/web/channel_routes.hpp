@@ -11,7 +11,6 @@
 #include "tracker/access/access_lists.hpp"
 #include "tracker/channels/channel_recovery.hpp"
 #include "tracker/channels/channels.hpp"
-#include "tracker/channels/machine_table.hpp"
 #include "tracker/channels/package_handout.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/web/head_streams.hpp"
@@ -82,6 +81,7 @@ class ChannelRoutes {
     void published(const http::Request& request, std::string_view name, const ChannelAnswer& answer,
                    std::string_view remark = {});
     void take_change(const http::Request& request, std::string_view name, http::Response& response);
+    void conclude_rollout(const http::Request& request, std::string_view name, http::Response& response);
     void take_heartbeat(const http::Request& request, std::string_view name, http::Response& response);
     void forget_host(const http::Request& request, std::string_view name, http::Response& response);
     void remove(const http::Request& request, std::string_view name, http::Response& response);
@@ -92,7 +92,6 @@ class ChannelRoutes {
     ChannelRecovery recovery_;
     PackageHandout handout_;
     HeadStreams streams_{channels_.table};
-    MachineTable machines_;
     PartialUploads uploads_;
     unsigned seconds_ = 0;  ///< since the last reminder; of the thread that calls remind()
 };

@@ -10,7 +10,6 @@
 #include "common/text/hex.hpp"
 #include "common/text/printable.hpp"
 #include "tracker/web/channel_history.hpp"
-#include "tracker/web/host_report.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -77,8 +76,7 @@ nlohmann::ordered_json download_json(const ChannelView& view, const std::vector<
     double done = 0;
     double seconds = 0;
     for (const ListedHost& host : hosts) {
-        const double part =
-            host.state == "silent" ? 0 : static_cast<double>(host.permille.value_or(0)) / kWholeRelease;
+        const double part = host.state == "silent" ? 0 : host.percent.value_or(0) / 100;
         done += part;
         if (host.rate > 0)
             seconds = std::max(seconds, (1 - part) * static_cast<double>(view.release.size) /
@@ -98,17 +96,43 @@ nlohmann::ordered_json wave_json(const channel::Wave& wave) {
             {"others", std::move(others)}};
 }
 
+/// {"healthy": 9, ...}, without the states that no host is in.
+nlohmann::ordered_json states_json(const std::vector<ListedHost>& hosts) {
+    nlohmann::ordered_json out = nlohmann::json::object();
+    for (const std::string_view state : kHostStates)
+        if (const auto count = std::ranges::count(hosts, state, &ListedHost::state); count > 0)
+            out[std::string(state)] = count;
+    return out;
+}
+
+nlohmann::ordered_json watcher_json(const std::optional<WatcherReport>& watcher, std::int64_t now) {
+    if (!watcher) return nullptr;
+    return {{"name", watcher->name},
+            {"state", watcher->state(now)},
+            {"problem", watcher->problem},
+            {"seen_at", watcher->seen_at}};
+}
+
 }  // namespace
 
-nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts,
-                                      const HostTable& table, std::int64_t now) {
+nlohmann::ordered_json channel_status(const ChannelView& view, const AssessedChannel& assessed,
+                                      std::int64_t now) {
+    const std::vector<ListedHost>& hosts = assessed.hosts;
     nlohmann::ordered_json out = summary(view);
     out["wave"] = view.wave ? wave_json(*view.wave) : nlohmann::ordered_json();
     out["change"] = change_json(view);
     out["releases"] = releases_json(view, hosts);
     out["hosts"] = states_json(hosts);
     out["download"] = download_json(view, hosts);
-    out["watcher"] = watcher_json(table.watcher(view.name), now);
+    out["watcher"] = watcher_json(assessed.watcher, now);
+    out["verdict"] = assessed.verdict;
+    out["problems"] = nlohmann::json::array();
+    for (const Problem& problem : assessed.problems)
+        out["problems"].push_back({{"kind", problem.kind}, {"text", problem.text}});
+    out["summary"] = {{"total", hosts.size()},
+                      {"healthy", std::ranges::count_if(hosts, &ListedHost::is_healthy)},
+                      {"staged", std::ranges::count_if(hosts, &ListedHost::staged)},
+                      {"attention", std::ranges::count_if(hosts, &ListedHost::attention)}};
     return out;
 }
 

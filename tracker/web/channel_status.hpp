@@ -2,14 +2,13 @@
 
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
-#include <vector>
 
-#include "tracker/channels/host_list.hpp"
+#include "tracker/channels/attention.hpp"
 
 namespace shoal::tracker {
 
 /// Returns a channel's status as docs/openapi.yaml describes it.
-nlohmann::ordered_json channel_status(const ChannelView& view, const std::vector<ListedHost>& hosts,
-                                      const HostTable& table, std::int64_t now);
+nlohmann::ordered_json channel_status(const ChannelView& view, const AssessedChannel& assessed,
+                                      std::int64_t now);
 
 }  // namespace shoal::tracker

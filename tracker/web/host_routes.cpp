@@ -2,35 +2,15 @@
 
 #include <nlohmann/json.hpp>
 
-#include "channel/wave.hpp"
+#include "common/base/error.hpp"
 #include "common/base/version.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
+#include "tracker/web/host_report.hpp"
 #include "tracker/web/json_answer.hpp"
 
 namespace shoal::tracker {
-
-namespace {
-
-MachineReport read_machine_report(const nlohmann::json& body, std::int64_t now) {
-    constexpr std::size_t kMaxName = 64;
-    constexpr std::size_t kMaxProblem = 400;
-    const auto text = [&](const char* key, std::size_t limit) {
-        return printable(body.value(key, ""), limit);
-    };
-    MachineReport report{text("host", kMaxName), text("name", kMaxName), text("zone", kMaxName),
-                         text("version", kMaxName), text("problem", kMaxProblem)};
-    if (body.contains("free_bytes") && body["free_bytes"].is_number_unsigned())
-        report.free_bytes = body["free_bytes"].get<std::uint64_t>();
-    report.seen_at = now;
-    for (const std::string& label : body.value("labels", std::vector<std::string>()))
-        if (channel::label_problem(label).empty() && report.labels.size() < channel::kMostLabels)
-            report.labels.push_back(label);
-    return report;
-}
-
-}  // namespace
 
 std::string upgrade_advice(const http::Request& request) {
     constexpr std::string_view kProduct = "shoal/";
@@ -44,43 +24,46 @@ std::string upgrade_advice(const http::Request& request) {
 void answer_hosts(const std::vector<ListedMachine>& machines, std::string_view query, std::int64_t now,
                   http::Response& response) {
     using Json = nlohmann::ordered_json;
+    const auto or_null = [](const auto& value) { return value ? Json(*value) : Json(); };
     Json hosts = Json::array();
     for (const ListedMachine& machine : machines) {
-        const MachineReport& report = machine.report;
-        Json host{{"host", report.host},
-                  {"name", report.name},
-                  {"zone", report.zone},
-                  {"labels", report.labels},
-                  {"version", report.version},
-                  {"free_bytes", report.free_bytes ? Json(*report.free_bytes) : Json()},
-                  {"state", machine.state},
-                  {"percent", machine.permille ? Json(static_cast<double>(*machine.permille) / 10) : Json()},
-                  {"problem", machine.problem},
-                  {"seen_at", report.seen_at}};
+        const HostReport& report = machine.report;
+        Json host{{"host", report.host},           {"name", report.name},
+                  {"zone", report.zone},           {"labels", report.labels},
+                  {"version", report.version},     {"free_bytes", or_null(report.free_bytes)},
+                  {"state", machine.state},        {"percent", or_null(machine.percent)},
+                  {"problem", machine.problem},    {"attention", !machine.problem.empty()},
+                  {"stale", report.is_stale(now)}, {"seen_at", report.seen_at}};
         if (query != "brief") {
             host["channels"] = Json::array();
-            for (const ListedHost& one : machine.channels)
-                host["channels"].push_back(
-                    {{"name", one.report.channel}, {"current", one.report.current}, {"state", one.state}});
+            for (const ListedMachine::Channel& one : machine.channels)
+                host["channels"].push_back({{"name", one.name},
+                                            {"current", one.current},
+                                            {"newest", one.newest},
+                                            {"state", one.state},
+                                            {"why", one.why},
+                                            {"percent", or_null(one.percent)},
+                                            {"labels", one.labels},
+                                            {"attention", one.attention},
+                                            {"stale", one.stale},
+                                            {"staged", one.staged}});
         }
         hosts.push_back(std::move(host));
     }
     answer_json(response, dump_json(Json{{"now", now}, {"hosts", std::move(hosts)}}));
 }
 
-void take_host_reports(const http::Request& request, bool is_trusted, MachineTable& machines,
-                       Channels& channels, std::int64_t now, const TakeReport& take,
-                       http::Response& response) try {
+void take_host_reports(const http::Request& request, bool is_trusted, Channels& channels, std::int64_t now,
+                       const TakeReport& take, http::Response& response) try {
     const nlohmann::json body = try_parse_json(request.body);
-    MachineReport report = read_machine_report(body, now);
-    if (report.host.empty()) return answer_error(response, 400, "'host' is missing");
+    HostReport report = receive_host(body, now);
     if (const std::string advice = upgrade_advice(request); !advice.empty()) report.problem = advice;
     const bool has_left = body.value("left", false);
     if (has_left && !is_trusted) return answer_error(response, 401, "'left' needs a token");
     if (has_left) {
-        machines.forget(report.host);
+        channels.hosts.forget({}, report.host, now);
         for (const ChannelView& channel : channels.table.all())
-            channels.hosts.forget(channel.name, report.host, now);
+            channels.followers.forget(channel.name, report.host, now);
     }
     bool is_known = is_trusted;
     nlohmann::json answers = nlohmann::json::array();
@@ -94,9 +77,11 @@ void take_host_reports(const http::Request& request, bool is_trusted, MachineTab
     }
     nlohmann::json answer{{"answers", std::move(answers)}};
     if (is_trusted && !report.labels.empty()) answer["assigned"] = channels.table.assigned_to(report.labels);
-    if (is_known && !has_left && !machines.report(std::move(report)))
+    if (is_known && !has_left && !channels.hosts.report(std::move(report)))
         return answer_error(response, 503, "the tracker has reached its maximum number of hosts");
     answer_json(response, dump_json(answer));
+} catch (const Error& failure) {
+    answer_error(response, 400, failure.what());
 } catch (const nlohmann::json::exception&) {
     answer_error(response, 400, "the body is not the report of a host");
 }

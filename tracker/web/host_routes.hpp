@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "common/http/message.hpp"
-#include "tracker/channels/machine_table.hpp"
+#include "tracker/channels/attention.hpp"
 
 namespace shoal::tracker {
 
@@ -22,8 +22,7 @@ using TakeReport = std::function<void(const http::Request&, std::string_view cha
 
 /// Answers POST, whose body has a daemon's own report and those on its channels.
 /// @param is_trusted  false: its own report counts only if one on a channel does
-void take_host_reports(const http::Request& request, bool is_trusted, MachineTable& machines,
-                       Channels& channels, std::int64_t now, const TakeReport& take,
-                       http::Response& response);
+void take_host_reports(const http::Request& request, bool is_trusted, Channels& channels, std::int64_t now,
+                       const TakeReport& take, http::Response& response);
 
 }  // namespace shoal::tracker

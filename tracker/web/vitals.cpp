@@ -5,10 +5,12 @@
 #include <cstdint>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "common/base/version.hpp"
 #include "common/metrics/page.hpp"
+#include "tracker/channels/attention.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -167,20 +169,92 @@ void write_store(const Vitals& vitals, Page& page) {
                vitals.store_written_at);
 }
 
-void write_expiries(const std::vector<ChannelExpiry>& channels, Page& page) {
-    if (channels.empty()) return;
-    const auto write = [&](const char* name, const char* help, std::int64_t ChannelExpiry::*value) {
-        page.metric(name, "gauge", help);
-        for (const ChannelExpiry& one : channels)
-            if (one.*value != 0)
-                page.sample({{"channel", one.channel}}, static_cast<std::uint64_t>(one.*value));
+/// Collects the samples of each metric of the channels and hosts, so that they stand together.
+class FleetSamples {
+  public:
+    void add_channel(const ChannelView& view, const AssessedChannel& assessed, std::int64_t now) {
+        const std::string& name = view.name;
+        for (const ListedHost& host : assessed.hosts) {
+            const FollowerReport& report = host.report;
+            ++states_[{name, std::to_string(report.newest), host.state}];
+            if (host.state != "silent")
+                releases_.emplace_back(name, report.name, report.host, report.current);
+        }
+        if (assessed.watcher) watchers_.emplace(name, assessed.watcher->state(now));
+        for (const std::string_view kind : kProblemKinds)
+            problems_.emplace_back(name, kind,
+                                   std::ranges::contains(assessed.problems, kind, &Problem::kind));
+        expiries_.emplace(name, std::array{view.root_expires, view.head_expires, view.head_lifetime});
+    }
+
+    void write(const std::vector<ListedMachine>& machines, Page& page) const {
+        if (!machines.empty()) {
+            page.metric("shoal_tracker_hosts_needing_attention", "gauge",
+                        "Hosts that need attention, with or without a channel, by their state.");
+            for (const std::string_view state : kHostStates) {
+                const auto counts = [&](const auto& one) {
+                    return one.state == state && !one.problem.empty();
+                };
+                page.sample({{"state", state}},
+                            static_cast<std::uint64_t>(std::ranges::count_if(machines, counts)));
+            }
+        }
+        if (!states_.empty()) write_hosts(page);
+        if (!watchers_.empty())
+            page.metric("shoal_tracker_channel_watcher", "gauge",
+                        "Always 1; the state of a channel's watcher: running, failing, silent or stopped.");
+        for (const auto& [channel, state] : watchers_)
+            page.sample({{"channel", channel}, {"state", state}}, 1);
+        if (!expiries_.empty()) write_channels(page);
+    }
+
+  private:
+    void write_hosts(Page& page) const {
+        page.metric("shoal_tracker_channel_hosts", "gauge",
+                    "Hosts that follow a channel, by their state and the release that it refers to.");
+        for (const auto& [key, hosts] : states_) {
+            const auto& [channel, release, state] = key;
+            page.sample({{"channel", channel}, {"release", release}, {"state", state}}, hosts);
+        }
+        page.metric("shoal_tracker_host_release", "gauge",
+                    "The release of a channel that a host uses, or 0. Silent hosts are left out.");
+        for (const auto& [channel, host, id, release] : releases_)
+            page.sample({{"channel", channel}, {"host", host}, {"id", id}},
+                        static_cast<std::uint64_t>(release));
+    }
+
+    void write_channels(Page& page) const {
+        page.metric("shoal_tracker_channel_problem", "gauge",
+                    "1 while a channel has a problem of this kind, as 'shoal channel status' shows it.");
+        for (const auto& [channel, kind, has] : problems_)
+            page.sample({{"channel", channel}, {"kind", kind}}, has ? 1U : 0U);
+        const auto write_expiry = [&](const char* name, const char* help, std::size_t index) {
+            page.metric(name, "gauge", help);
+            for (const auto& [channel, values] : expiries_)
+                if (values.at(index) != 0)
+                    page.sample({{"channel", channel}}, static_cast<std::uint64_t>(values.at(index)));
+        };
+        write_expiry("shoal_tracker_channel_root_expiry_timestamp_seconds",
+                     "When a channel's root expires; hosts accept no new head after that.", 0);
+        write_expiry("shoal_tracker_channel_head_expiry_timestamp_seconds",
+                     "When a channel's head expires; new hosts get no release after that.", 1);
+        write_expiry("shoal_tracker_channel_head_lifetime_seconds",
+                     "How long a new head of a channel is valid.", 2);
+    }
+
+    std::map<std::tuple<std::string, std::string, std::string_view>, std::uint64_t> states_;
+    std::vector<std::tuple<std::string, std::string, std::string, std::int64_t>> releases_;
+    std::map<std::string, std::string_view> watchers_;
+    std::vector<std::tuple<std::string, std::string_view, bool>> problems_;
+    std::map<std::string, std::array<std::int64_t, 3>> expiries_;  ///< of the root and the head; its lifetime
+};
+
+void write_fleet(const Channels& channels, std::int64_t now, Page& page) {
+    FleetSamples samples;
+    const auto add = [&](const auto& view, const auto& assessed) {
+        samples.add_channel(view, assessed, now);
     };
-    write("shoal_tracker_channel_root_expiry_timestamp_seconds",
-          "When a channel's root expires; hosts accept no new head after that.", &ChannelExpiry::root);
-    write("shoal_tracker_channel_head_expiry_timestamp_seconds",
-          "When a channel's head expires; new hosts get no release after that.", &ChannelExpiry::head);
-    write("shoal_tracker_channel_head_lifetime_seconds", "How long a new head of a channel is valid.",
-          &ChannelExpiry::head_lifetime);
+    samples.write(assess_fleet(channels, now, add), page);
 }
 
 void write_sharing(const Vitals& vitals, Page& page) {
@@ -258,27 +332,7 @@ std::string metrics_text(const Vitals& vitals, const std::vector<SwarmView>& reg
     if (vitals.persistent) write_store(vitals, page);
     if (vitals.shared) write_sharing(vitals, page);
     write_registered(registered, page);
-    if (!vitals.channel_hosts.empty()) {
-        page.metric("shoal_tracker_channel_hosts", "gauge",
-                    "Hosts that follow a channel, by their state and the release that it refers to.");
-        for (const HostCount& count : vitals.channel_hosts)
-            page.sample({{"channel", count.channel},
-                         {"release", std::to_string(count.release)},
-                         {"state", count.state}},
-                        count.hosts);
-        page.metric("shoal_tracker_host_release", "gauge",
-                    "The release of a channel that a host uses, or 0. Silent hosts are left out.");
-        for (const HostRelease& one : vitals.host_releases)
-            page.sample({{"channel", one.channel}, {"host", one.name}, {"id", one.host}},
-                        static_cast<std::uint64_t>(one.release));
-    }
-    if (!vitals.watcher_states.empty()) {
-        page.metric("shoal_tracker_channel_watcher", "gauge",
-                    "Always 1; the state of a channel's watcher: running, failing, silent or stopped.");
-        for (const auto& [channel, state] : vitals.watcher_states)
-            page.sample({{"channel", channel}, {"state", state}}, 1);
-    }
-    write_expiries(vitals.channel_expiries, page);
+    if (vitals.channels != nullptr) write_fleet(*vitals.channels, vitals.now, page);
     if (vitals.certificate_expires) {
         page.gauge("shoal_tracker_certificate_expiry_timestamp_seconds",
                    "When the first certificate of the TLS chain expires.",

@@ -1,27 +1,19 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "common/metrics/histogram.hpp"
-#include "tracker/channels/host_list.hpp"
 #include "tracker/model/failure.hpp"
 #include "tracker/model/record.hpp"
 #include "tracker/swarm/swarm_table.hpp"
 
 namespace shoal::tracker {
 
-/// When the signed documents of a channel expire, in Unix seconds.
-struct ChannelExpiry {
-    std::string channel;
-    std::int64_t root = 0;
-    std::int64_t head = 0;           ///< 0: it has no head
-    std::int64_t head_lifetime = 0;  ///< in seconds
-};
+struct Channels;
 
 /// How the whole program does, collected from its parts.
 struct Vitals {
@@ -59,10 +51,8 @@ struct Vitals {
     UnixSeconds shared_written_at = 0;
     std::optional<std::int64_t> certificate_expires;  ///< Unix seconds; nothing without TLS
     std::uint64_t resident_bytes = 0;
-    std::vector<HostCount> channel_hosts;                    ///< that follow channels
-    std::vector<HostRelease> host_releases;                  ///< only for the metrics
-    std::map<std::string, std::string_view> watcher_states;  ///< by channel
-    std::vector<ChannelExpiry> channel_expiries;
+    const Channels* channels = nullptr;  ///< only for the metrics
+    UnixSeconds now = 0;                 ///< the same
 };
 
 /// What is wrong with the sharing, for /healthz; empty: nothing.

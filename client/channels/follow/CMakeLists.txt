@@ -8,8 +8,8 @@ add_library(shoal_follow STATIC
   follow_store.cpp
   follow_view.cpp
   follower.cpp
+  follower_reports.cpp
   freed_space.cpp
-  host_summary.cpp
   item_exchange.cpp
   kept_releases.cpp
   linked_tree.cpp

@@ -11,12 +11,14 @@
 #include "channel/release_item.hpp"
 #include "channel/wave.hpp"
 #include "client/channels/follow/follow_options.hpp"
-#include "client/channels/follow/host_summary.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
+#include "client/content/free_space.hpp"
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
+#include "common/base/version.hpp"
 #include "common/posix/lost_writes.hpp"
+#include "common/text/base64.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -195,19 +197,20 @@ void ChannelFollowers::tick(Time now) {
 void ChannelFollowers::report(Followed& one, Time now, bool all) {
     if (!std::exchange(one.changed, false)) return;
     const FollowView view = one.follower->view();
+    one.progress.observe(view, one.follower->bottleneck(), now);
     one.fetches = !all && view.state == FollowState::kFetching;
     if (one.fetches) return;
-    client::HostReport report = report_of(view);
-    if (view.state == FollowState::kFetching)
-        report.download = client::HostReport::Download{view.progress, view.rate, one.follower->bottleneck()};
-    report.head = one.follower->head_for_trackers();
-    one.reports->tell(report, now);
+    channel::FollowerReport report = report_of(one, view);
+    report.head = encode_base64(one.follower->head_for_trackers());
+    one.reports->tell(std::move(report), now);
 }
 
-client::HostReport ChannelFollowers::report_of(const FollowView& view) const {
-    return {host_,       host_name_,       view.folder, view.labels,   std::string(name_of(view.state)),
-            view.why,    view.current,     view.newest, view.sequence, std::nullopt,
-            view.digest, view.checked_ago, {},          instance_,     view.pinned};
+channel::FollowerReport ChannelFollowers::report_of(const Followed& one, const FollowView& view) const {
+    channel::FollowerReport report = one.progress.report(view);
+    report.host = host_;
+    report.name = host_name_;
+    report.instance = instance_;
+    return report;
 }
 
 void ChannelFollowers::replace_host_id() {
@@ -404,11 +407,19 @@ void ChannelFollowers::set_labels(std::vector<std::string> labels) {
     report_host(std::chrono::steady_clock::now());
 }
 
-nlohmann::json ChannelFollowers::describe_host() const {
-    nlohmann::json summary = host_summary(engine_, host_, host_name_);
-    summary["labels"] = assigned_.labels();
-    if (const std::string problem = assigned_.problem(); !problem.empty()) summary["problem"] = problem;
-    return summary;
+channel::HostReport ChannelFollowers::describe_host() const {
+    const SessionStats stats = engine_.stats();
+    channel::HostReport report;
+    report.host = host_;
+    report.name = host_name_;
+    report.interval = client::kReportInterval.count();
+    report.zone = stats.zone.zone;
+    report.version = version();
+    report.problem = assigned_.problem().empty() ? stats.problem : assigned_.problem();
+    report.labels = assigned_.labels();
+    if (const auto space = client::FreeSpace::of(engine_.session().download_folder))
+        report.free_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->bytes(), INT64_MAX));
+    return report;
 }
 
 void ChannelFollowers::stop(Followed& one) {
@@ -435,7 +446,7 @@ void ChannelFollowers::remove(const std::string& channel, bool keeps_hooks) {
     const FollowRecord& record = one.follower->record();
     store_.remove(channel, record.releases.all().empty() ? nullptr : &record, keeps_hooks);
     stop(one);
-    departures_.add(found->first, std::move(one.reports), report_of(one.follower->view()),
+    departures_.add(found->first, std::move(one.reports), report_of(one, one.follower->view()),
                     std::chrono::steady_clock::now());
     followed_.erase(found);
     log::info("channel unfollowed", {{"channel", channel}});

@@ -15,6 +15,7 @@
 #include "client/channels/follow/assigned_channels.hpp"
 #include "client/channels/follow/follow_store.hpp"
 #include "client/channels/follow/follower.hpp"
+#include "client/channels/follow/follower_reports.hpp"
 #include "client/channels/follow/item_exchange.hpp"
 #include "client/channels/follow/package_fetch.hpp"
 #include "client/channels/follow/unfollowed_releases.hpp"
@@ -83,6 +84,7 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
         std::vector<std::unique_ptr<client::RootFeed>> roots;
         std::vector<std::string> trackers;  ///< announce URLs
         std::unique_ptr<client::HostReports> reports;
+        FollowerReports progress;
         bool changed = true;   ///< there may be something to report
         bool fetches = false;  ///< that is to be reported, where it lasts
         std::unique_ptr<PackageFetch> package;
@@ -110,8 +112,8 @@ class ChannelFollowers final : public Channels, private FollowerCalls {
     /// Asks for the roots of the channels that trackers have listed, and leaves those that are withdrawn.
     void update_assignments();
     void require_own_folder(const std::string& channel, const std::string& folder) const;
-    [[nodiscard]] nlohmann::json describe_host() const;
-    [[nodiscard]] client::HostReport report_of(const FollowView& view) const;
+    [[nodiscard]] channel::HostReport describe_host() const;
+    [[nodiscard]] channel::FollowerReport report_of(const Followed& one, const FollowView& view) const;
     void listen(Followed& one);
     /// A member of a fleet has a token instead.
     void use_access_key(const Followed& one);

@@ -487,9 +487,9 @@ std::optional<TorrentNumber> Follower::download() const {
     return next == nullptr || next->complete ? std::nullopt : kept_.torrent_of(*next);
 }
 
-std::string Follower::bottleneck() const {
+SlowView Follower::bottleneck() const {
     const auto number = download();
-    return number ? calls_.engine().slow(*number).why : std::string();
+    return number ? calls_.engine().slow(*number) : SlowView();
 }
 
 }  // namespace shoal::daemon

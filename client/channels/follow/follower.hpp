@@ -47,7 +47,7 @@ class Follower {
     [[nodiscard]] const FollowHooks& hooks() const { return hooks_.options(); }
     [[nodiscard]] FollowView view() const;
     /// What limits the download; empty: nothing, or there is no download.
-    [[nodiscard]] std::string bottleneck() const;
+    [[nodiscard]] SlowView bottleneck() const;
     [[nodiscard]] const std::optional<channel::SignedHead>& head() const { return trust_.head(); }
     /// The release whose torrent was added last, since the daemon's start.
     [[nodiscard]] const std::optional<channel::SignedRelease>& released() const { return fetch_.released(); }

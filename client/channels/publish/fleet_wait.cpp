@@ -1,9 +1,11 @@
 #include "client/channels/publish/fleet_wait.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>
+#include <nlohmann/json.hpp>
 
 #include "client/channels/tracker_api/host_reports.hpp"
 #include "common/text/printable.hpp"
@@ -47,6 +49,16 @@ bool is_ready(const WaveProgress& progress) {
 }
 
 }  // namespace
+
+nlohmann::ordered_json RolloutEvent::fields() const {
+    nlohmann::ordered_json out = nlohmann::ordered_json::object();
+    for (const auto& [key, count] : counts) out[key] = count;
+    if (!skipped.empty()) out["skipped_hosts"] = skipped;
+    if (!pinned.empty()) out["pinned_hosts"] = pinned;
+    if (name == "result")
+        out["rollout"] = rollout ? channel::rollout_json(*rollout) : nlohmann::ordered_json();
+    return out;
+}
 
 void WaitLimits::validate() const {
     static_cast<void>(FailureLimit(stop_at));
@@ -151,6 +163,28 @@ void FleetWait::finish() {
     change_.state = channel::Change::State::kFinished;
     change_.reason = exceptions_of(result_);
     record();
+}
+
+void FleetWait::report_result() const {
+    channel::RolloutJob job{change_.desired.number};
+    RolloutEvent event{"result",
+                       fmt::format("release {}: {} of {} ready", job.release, result_.healthy.size(),
+                                   count_of(result_.hosts, "host")),
+                       {}};
+    try {
+        if (calls_.origin_bytes) job.origin_bytes = calls_.origin_bytes();
+    } catch (const Error& failure) {
+        calls_.warn(fmt::format("{}: the origin's bytes are unknown", failure.what()));
+    }
+    try {
+        event.rollout = control_.conclude(job);
+    } catch (const Error& failure) {
+        calls_.warn(
+            fmt::format("{}: see 'shoal channel log' for the record of this {}", failure.what(), command_));
+    }
+    if (event.rollout)
+        event.text = fmt::format("{}", fmt::join(channel::describe_rollout(*event.rollout), "\n"));
+    calls_.on_event(event);
 }
 
 void FleetWait::record() {
@@ -279,6 +313,7 @@ void FleetWait::pause(const std::optional<WaveProgress>& progress) {
         if (progress->hosts == 0)
             throw Error(kRolloutDeadline, title_, "no host was there to take it before the deadline",
                         "run 'shoal follow' on the hosts");
+        report_result();
         if (progress->missing.empty())
             throw Error(kRolloutDeadline, title_, "the deadline passed during the soak",
                         "run rollout again with a longer --deadline");
@@ -314,13 +349,16 @@ void FleetWait::show(const WaveProgress& progress) {
 void FleetWait::stop(const WaveProgress& bad) {
     const std::string what = fmt::format("release {}", change_.assigned().number);
     const std::string why = "stopped, because hosts have failed: " + host_names(bad.failed, true);
-    if (!decides_)
+    if (!decides_) {
+        report_result();
         throw Error(kRolloutStopped, what, why,
                     "the channel stays as it is; repair them, add --retry, or run 'shoal rollback'");
+    }
     change_ = after_failure(change_, wave_, bad.failed);
     change_.reason = exceptions_of(bad);
     if (change_.state == channel::Change::State::kFailed) {
         record();
+        report_result();
         const std::string cause = change_.action == channel::Change::Action::kRollback
                                       ? "a rollback is not undone automatically"
                                       : "there is no earlier release to go back to automatically";
@@ -342,7 +380,9 @@ void FleetWait::stop(const WaveProgress& bad) {
             fmt::format("{}: {} of {} hosts failed: all hosts return to release {}", title_,
                         bad.failed.size(), bad.hosts, change_.assigned().number),
             {{"failed", bad.failed.size()}, {"hosts", bad.hosts}}});
-    throw Error(kRolloutStopped, what, why, await_return(bad));
+    const std::string advice = await_return(bad);
+    report_result();
+    throw Error(kRolloutStopped, what, why, advice);
 }
 
 std::string FleetWait::await_return(const WaveProgress& bad) {

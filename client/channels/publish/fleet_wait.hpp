@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <utility>
@@ -31,11 +32,15 @@ struct WaitLimits {
 };
 
 struct RolloutEvent {
-    std::string name;  ///< "wave", "healthy", "fetched", "stopped" or "done"
+    std::string name;  ///< "wave", "healthy", "fetched", "stopped", "result" or "done"
     std::string text;  ///< the same for people
     std::vector<std::pair<std::string, std::size_t>> counts;
-    std::vector<std::string> skipped{};  ///< the names of those hosts
-    std::vector<std::string> pinned{};   ///< the same
+    std::vector<std::string> skipped{};               ///< the names of those hosts
+    std::vector<std::string> pinned{};                ///< the same
+    std::optional<channel::RolloutRecord> rollout{};  ///< of "result"; none: the trackers have no record
+
+    /// Returns all but the name and the text.
+    [[nodiscard]] nlohmann::ordered_json fields() const;
 };
 
 struct WaitCalls {
@@ -46,6 +51,8 @@ struct WaitCalls {
     Warn warn;
     std::function<void(const std::string&)> progress;  ///< gets a line now and then during a long wait
     Pause pause;
+    /// Returns what the origin has sent during this job; empty: unknown. It may throw Error.
+    std::function<std::int64_t()> origin_bytes{};
 };
 
 /// Waits until a channel's hosts run a release, for `publish`, `rollout` and `rollback`. If too many fail, it
@@ -75,6 +82,8 @@ class FleetWait {
     void require_no_failure();
     /// Records that the change has succeeded, after its last wait.
     void finish();
+    /// Reports the trackers' record of the rollout as the event "result". A wait that fails does so itself.
+    void report_result() const;
     /// The share of the expected wave, which is raised if all its hosts leave.
     [[nodiscard]] std::int64_t share() const { return wave_.share; }
     /// The result of the last wait.

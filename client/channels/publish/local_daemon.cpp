@@ -123,6 +123,14 @@ std::filesystem::path LocalDaemon::folder() const {
     return {};
 }
 
+std::int64_t LocalDaemon::uploaded(const std::string& hash) const {
+    const json found =
+        client_
+            ->call("torrent-get", {{"ids", json::array({hash})}, {"fields", json::array({"uploadedEver"})}})
+            .at("torrents");
+    return found.empty() ? 0 : found.at(0).value("uploadedEver", std::int64_t{0});
+}
+
 std::vector<LocalDaemon::Place> LocalDaemon::places() const {
     const json all = client_->call("torrent-get", {{"fields",
                                                     {"id", "name", "downloadDir", "labels", "hashString",

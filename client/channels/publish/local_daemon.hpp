@@ -61,6 +61,8 @@ class LocalDaemon {
     /// Where it serves that content from: a followed channel may have it as a release.
     [[nodiscard]] std::filesystem::path folder() const;
     [[nodiscard]] std::vector<Place> places() const;
+    /// The bytes that it has ever sent of a torrent; 0 if it does not have that.
+    [[nodiscard]] std::int64_t uploaded(const std::string& hash) const;
     /// Stops serving the releases of a channel that are not in `kept`, unless another channel has them too.
     /// It deletes their snapshots, but never a source.
     /// What was added after the last of the earlier releases stays, because another job may be about to

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <map>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "channel/release_manifest.hpp"
@@ -190,17 +191,23 @@ Published offer(const PublishOptions& options, const Publisher& publisher, const
     return result_of(Outcome::kNew, made.release, std::nullopt, to_fetch_after(current, manifest), removed);
 }
 
+using OriginBytes = std::function<std::int64_t()>;
+
 FleetWait wait_for_hosts(const Publisher& publisher, const PublishOptions& options,
-                         const Announced& announced, Job& job, WaitCalls::Pause pause) {
+                         const Announced& announced, Job& job, WaitCalls::Pause pause,
+                         OriginBytes origin_bytes) {
     const channel::Head& head = announced.said.value().head.head;
     const auto on_event = [&job, head](const RolloutEvent& event) {
+        nlohmann::ordered_json fields{{"channel", head.channel}, {"release", head.release}};
+        fields.update(event.fields());
         // In a job's report, "stopped" is the end of seeding.
-        job.report.hosts_reported(job.facts, event.name == "stopped" ? "rolled_back" : event.name,
-                                  head.channel, head.release, event.text, event.counts, event.skipped,
-                                  event.pinned);
+        job.report.hosts_reported(job.facts, event.name == "stopped" ? "rolled_back" : event.name, event.text,
+                                  fields);
     };
     const auto progress = [&job](const std::string& text) { job.report.tell(text); };
-    FleetWait wait(publisher, options.limits, {on_event, job.warn(), progress, std::move(pause)}, "publish");
+    if (announced.step.repeats) origin_bytes = nullptr;  // an earlier job may have sent most of them
+    FleetWait wait(publisher, options.limits,
+                   {on_event, job.warn(), progress, std::move(pause), std::move(origin_bytes)}, "publish");
     wait.start(head.sequence, announced.step);
     if (head.staged()) wait.expect(fmt::format("release {}", head.release), {});
     return wait;
@@ -229,7 +236,7 @@ void announce(const Publisher& publisher, const PublishOptions& options, const C
 
 /// For a release that others serve.
 void await_hosts(const Publisher& publisher, const PublishOptions& options, const Announced& announced,
-                 Job& job) {
+                 Job& job, OriginBytes origin_bytes = {}) {
     if (!announced.said || !waits_for_hosts(options)) return;
     const std::string& name = publisher.root().name;
     if (!announced.has_hosts && !options.wait)
@@ -237,9 +244,11 @@ void await_hosts(const Publisher& publisher, const PublishOptions& options, cons
             announced.pinned > 0
                 ? fmt::format("every host that follows {} is pinned, so none switches", name)
                 : fmt::format("no host follows {} yet: hosts get the release after 'shoal follow'", name));
-    FleetWait wait = wait_for_hosts(publisher, options, announced, job,
-                                    [&](auto time) { return job.stop.wait_for(time); });
+    FleetWait wait = wait_for_hosts(
+        publisher, options, announced, job, [&](auto time) { return job.stop.wait_for(time); },
+        std::move(origin_bytes));
     wait_and_finish(wait, options);
+    wait.report_result();
 }
 
 void require_usable(const Publisher& publisher, const PublishOptions& options) {
@@ -378,6 +387,11 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     if (options.dry_run) return show_dry_run(publisher, options, seed.manifest);
     ReleaseContent content(create.content, std::move(seed), job.warn(),
                            [&] { return publisher.local_daemon(); });
+    const std::string hash = content.seed().facts.info_hash;
+    // The daemon may have served the same content as an earlier release.
+    const auto server =
+        options.no_daemon || options.seeding.seed_for ? std::nullopt : publisher.local_daemon();
+    const std::int64_t sent_before = server ? server->uploaded(hash) : 0;
     const Announced announced = announce_release(publisher, options, content, job);
     mounts.save();
     if (announced.by_daemon) {
@@ -387,7 +401,8 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
                             printable(create.content.string())));
         LocalDaemon daemon = content.leave_with_daemon();
         drop_old_releases(publisher, current, daemon, job);
-        return await_hosts(publisher, options, announced, job);
+        return await_hosts(publisher, options, announced, job,
+                           [&] { return std::max<std::int64_t>(0, daemon.uploaded(hash) - sent_before); });
     }
     const std::optional<SaidHead>& said = announced.said;
     copy.reset();  // the next command need not wait until the snapshot has been served
@@ -395,12 +410,20 @@ void publish(const Publisher& publisher, const PublishOptions& options, Job& job
     seeding.seeder().add(content.seed());
     if (said) seeding.seeder().set_items(job.facts.info_hash, publisher.items_of(*said));
     if (!said) return seeding.run();
-    FleetWait wait =
-        wait_for_hosts(publisher, options, announced, job, [&](auto time) { return !seeding.step(time); });
-    if (waits_for_hosts(options)) wait_and_finish(wait, options);
-    if (!options.seeding.seed_for) return seeding.finish();
-    seeding.run();
-    if (!waits_for_hosts(options) && !job.stop.requested()) wait.require_no_failure();
+    FleetWait wait = wait_for_hosts(
+        publisher, options, announced, job, [&](auto time) { return !seeding.step(time); },
+        [&] { return static_cast<std::int64_t>(seeding.seeder().status().uploaded); });
+    if (!waits_for_hosts(options)) {
+        if (!options.seeding.seed_for) return seeding.finish();
+        seeding.run();
+        if (!job.stop.requested()) wait.require_no_failure();
+        return;
+    }
+    wait_and_finish(wait, options);
+    // A caller need not wait for the end of --seed-for, but the result is also the last thing to be printed.
+    if (options.seeding.seed_for) wait.report_result();
+    options.seeding.seed_for ? seeding.run() : seeding.finish();
+    wait.report_result();
 }
 
 }  // namespace shoal::client

@@ -68,6 +68,9 @@ class ChannelControl {
                            const std::optional<channel::InfoHash>& torrent) const = 0;
     /// Signs and sends a later state of the current head's change.
     virtual void record(const channel::Change& change) const = 0;
+    /// See ChannelTrackers.
+    [[nodiscard]] virtual std::optional<channel::RolloutRecord> conclude(
+        const channel::RolloutJob& job) const = 0;
 };
 
 /// Who says in a channel which release is the current one: its root, the keys that may, and its trackers.
@@ -107,6 +110,10 @@ class Publisher final : public ChannelControl {
     }
     void record(const channel::Change& change) const override {
         trackers_.record(signed_change(change, change.sequence));
+    }
+    [[nodiscard]] std::optional<channel::RolloutRecord> conclude(
+        const channel::RolloutJob& job) const override {
+        return trackers_.without_warnings().conclude(job);
     }
 
     /// Throws Error (kNoPeer) if no tracker can be reached. Nobody else hears of the release then.

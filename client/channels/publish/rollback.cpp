@@ -58,6 +58,7 @@ void roll_back(const Publisher& publisher, const RollbackOptions& options, const
     wait.start(head.sequence, step);
     wait.until_ready();
     wait.finish();
+    wait.report_result();
 }
 
 }  // namespace shoal::client

@@ -77,7 +77,8 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
         if (step.wave) wait.expect(title, *step.wave);  // no host that has switched is to go back
         if (step.sends) wait.send_head(torrent);
         wait.expect(title, {});
-        return wait.until_ready();
+        wait.until_ready();
+        return wait.report_result();
     }
     std::vector<channel::Wave> waves = widen_to_hosts(asked, state.hosts, name);
     for (std::size_t i = first_wave(waves, step.wave); i < waves.size(); ++i) {
@@ -94,6 +95,7 @@ void roll_out(const ChannelControl& control, const RolloutOptions& options, cons
         if (i + 1 < waves.size()) waves[i + 1].share = std::max(waves[i + 1].share, wait.share());
     }
     wait.finish();
+    wait.report_result();
     wait.report(
         {"done",
          fmt::format("{} release {} is everywhere{}", name, options.release, except_on(wait.result())),

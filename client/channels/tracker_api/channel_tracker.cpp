@@ -192,6 +192,13 @@ void ChannelTracker::send_change(const std::string& name, std::string_view chang
     if (answer.head.status != 200 && answer.head.status != 201) refuse(answer);
 }
 
+std::optional<std::string> ChannelTracker::conclude(const std::string& name, std::string_view job) const {
+    Answer answer = call("POST", "/" + name + "?rollout", job);
+    if (answer.head.status == 404) return std::nullopt;
+    if (answer.head.status != 200) refuse(answer);
+    return std::move(answer.body);
+}
+
 void ChannelTracker::require_size_accepted(const std::string& name, std::uint64_t bytes) const {
     constexpr std::uint64_t kAlwaysAccepted = 1U << 20;
     if (bytes <= kAlwaysAccepted ||

@@ -100,6 +100,8 @@ class ChannelTracker {
     void send_head(const std::string& name, std::string_view bytes, std::string_view change) const {
         send("PUT", "/" + name + "?head", bytes, change);
     }
+    /// Returns the JSON of the rollout's record; none: the tracker has none.
+    [[nodiscard]] std::optional<std::string> conclude(const std::string& name, std::string_view job) const;
     /// A later state of the current head's change.
     void send_change(const std::string& name, std::string_view change) const;
 

@@ -12,7 +12,6 @@
 #include "common/base/error.hpp"
 #include "common/posix/machine_name.hpp"
 #include "common/text/base64.hpp"
-#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
@@ -221,13 +220,13 @@ std::size_t ChannelTrackers::remove() const {
 
 bool ChannelTrackers::report_watcher(const std::string& directory, std::string_view problem,
                                      bool stopped) const {
-    constexpr std::size_t kProblemBytes = 490;  // Trackers take 500, and a character that is cut is replaced.
-    const nlohmann::json report{{"name", printable(machine_name())},
-                                {"problem", printable(problem).substr(0, kProblemBytes)},
-                                {"source", sha256_hex(machine_name() + ":" + directory)},
-                                {"stopped", stopped},
-                                {"interval", kWatcherInterval.count()}};
-    const std::string body = dump_json(report);
+    channel::WatcherReport report;
+    report.name = printable(machine_name());
+    report.problem = printable(problem);
+    report.source = sha256_hex(machine_name() + ":" + directory);
+    report.stopped = stopped;
+    report.interval = kWatcherInterval.count();
+    const std::string body = channel::write_report(report);
     bool accepted = false;
     for (const ChannelTracker& tracker : trackers_) {
         try {
@@ -265,6 +264,15 @@ void ChannelTrackers::offer(const channel::SignedRelease& release, std::string_v
 
 void ChannelTrackers::record(std::string_view change) const {
     each([&](const ChannelTracker& tracker) { tracker.send_change(root_.name, change); });
+}
+
+std::optional<channel::RolloutRecord> ChannelTrackers::conclude(const channel::RolloutJob& job) const {
+    std::optional<channel::RolloutRecord> record;
+    each([&](const ChannelTracker& tracker) {
+        const auto answer = tracker.conclude(root_.name, channel::write_rollout_job(job));
+        if (answer && !record) record = channel::read_rollout(channel::parse_report(*answer));
+    });
+    return record;
 }
 
 void ChannelTrackers::point(const channel::SignedHead& head, std::string_view change) const {

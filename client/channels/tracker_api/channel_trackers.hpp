@@ -15,6 +15,7 @@
 #include "channel/change.hpp"
 #include "channel/expiry.hpp"
 #include "channel/publication.hpp"
+#include "channel/rollout_record.hpp"
 #include "channel/used_numbers.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
 
@@ -100,6 +101,8 @@ class ChannelTrackers {
     /// A head of a release that the trackers keep. One that lacks it gets it from another.
     void point(const channel::SignedHead& head, std::string_view change) const;
     void record(std::string_view change) const;
+    /// Completes the record of a job's rollout, and returns it; none: the trackers have none.
+    [[nodiscard]] std::optional<channel::RolloutRecord> conclude(const channel::RolloutJob& job) const;
 
   private:
     /// Calls `ask` for each; what only concerns one tracker's being away is a warning. So is a tracker of the

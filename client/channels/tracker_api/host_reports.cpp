@@ -1,18 +1,13 @@
 #include "client/channels/tracker_api/host_reports.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "channel/ed25519.hpp"
 #include "client/channels/tracker_api/channel_tracker.hpp"
-#include "common/base/digest.hpp"
-#include "common/text/base64.hpp"
-#include "common/text/dump_json.hpp"
 #include "common/text/hex.hpp"
 #include "common/text/parse_json.hpp"
-#include "common/text/printable.hpp"
 
 namespace shoal::client {
 namespace {
@@ -29,30 +24,13 @@ constexpr long kForbidden = 403;
 constexpr long kNoChannel = 404;
 constexpr long kServerError = 500;
 
-std::string reason_text(std::string_view why) {
-    constexpr std::size_t kMaxBytes = 400;  // Trackers take 500, and may add a note.
-    return printable(why).substr(0, kMaxBytes);
-}
-
-nlohmann::json without_download(const HostReport& report) {
-    constexpr std::size_t kPlaceDigits = 16;
-    nlohmann::json body{{"host", report.host},
-                        {"name", report.name},
-                        {"place", sha256_hex(report.directory).substr(0, kPlaceDigits)},
-                        {"labels", report.labels},
-                        {"state", report.state},
-                        {"why", reason_text(report.why)},
-                        {"current", report.current},
-                        {"newest", report.newest},
-                        {"sequence", report.sequence},
-                        {"interval", kReportInterval.count()}};
-    if (report.pinned) body["pinned"] = true;
-    if (!report.digest.empty()) body["digest"] = report.digest;
-    return body;
-}
-
-std::string report_text(const nlohmann::json& report) {
-    return dump_json(report);
+/// Returns the part of a report whose change is sent at once.
+std::string essentials_of(channel::FollowerReport report) {
+    report.percent.reset();
+    report.bytes_per_second = report.checked_ago = std::nullopt;
+    report.cause = report.bottleneck = report.head = "";
+    report.seconds = {};
+    return channel::write_report(report);
 }
 
 }  // namespace
@@ -77,32 +55,24 @@ bool HostReports::is_due(Time now) const {
                        [&](const Tracker& tracker) { return now >= tracker.again_at; });
 }
 
-void HostReports::tell(const HostReport& report, Time now) {
-    nlohmann::json body = without_download(report);
-    const std::string essentials = report_text(body);
-    if (report.checked_ago) body["checked_ago"] = *report.checked_ago;
-    if (!report.head.empty()) body["head"] = encode_base64(report.head);
-    if (report.download) {
-        body["percent"] = std::floor(1000 * std::clamp(report.download->progress, 0.0, 1.0)) / 10;
-        body["bytes_per_second"] = report.download->rate;
-        if (report.why.empty()) body["why"] = reason_text(report.download->bottleneck);
-    }
+void HostReports::tell(channel::FollowerReport report, Time now) {
+    const std::string essentials = essentials_of(report);
+    report.interval = kReportInterval.count();
     for (Tracker& tracker : trackers_) {
         const bool changed = tracker.sent != essentials;
         if (now < tracker.again_at && !(changed && tracker.status == kTaken)) continue;
         if (tracker.request != 0) http_.cancel(tracker.request);
         fetch::HttpRequest request = fetch::tracker_request(tracker.url + "?host");
         request.method = "PUT";
-        if (!report.instance.empty())
-            body.update({{"instance", report.instance}, {"continues", tracker.continues}});
-        request.body = report_text(body);
+        report.continues = tracker.continues;
+        request.body = channel::write_report(report);
         request.headers = {"Content-Type: application/json"};
         tracker.request = http_.ask(std::move(request), kMostAnswer);
         tracker.sent = essentials;
         tracker.status = 0;
         tracker.pause =
             changed ? kAfterChange
-                    : std::min(2 * tracker.pause, report.download ? kWhileDownloading : kReportInterval);
+                    : std::min(2 * tracker.pause, report.percent ? kWhileDownloading : kReportInterval);
         tracker.again_at = now + kReportInterval;
     }
 }
@@ -132,8 +102,8 @@ void HostReports::send_release_if_asked(
     }
 }
 
-bool HostReports::is_answered(const HostReport& report) const {
-    const std::string essentials = report_text(without_download(report));
+bool HostReports::is_answered(const channel::FollowerReport& report) const {
+    const std::string essentials = essentials_of(report);
     return std::all_of(trackers_.begin(), trackers_.end(), [&](const Tracker& tracker) {
         return tracker.sent == essentials && tracker.status != 0 && tracker.status < kServerError;
     });
@@ -166,9 +136,9 @@ bool HostReports::take(const fetch::HttpLoop::News& news, Time now) {
     return true;
 }
 
-void Departures::add(const std::string& channel, std::unique_ptr<HostReports> reports, HostReport last,
-                     Time now) {
-    last.state = "left";
+void Departures::add(const std::string& channel, std::unique_ptr<HostReports> reports,
+                     channel::FollowerReport last, Time now) {
+    last.state = channel::kLeftState;
     pending_[channel] = {std::move(reports), std::move(last), now + std::chrono::hours(1)};
     tick(now);
 }

@@ -11,36 +11,10 @@
 #include <vector>
 
 #include "channel/ed25519.hpp"
+#include "channel/reports.hpp"
 #include "common/fetch/http_loop.hpp"
 
 namespace shoal::client {
-
-/// What a host reports about a channel that it follows: HostReport in docs/openapi.yaml.
-struct HostReport {
-    struct Download {
-        double progress = 0;     ///< 0 to 1
-        std::uint64_t rate = 0;  ///< bytes a second
-        std::string bottleneck;  ///< reported if `why` is empty
-    };
-
-    std::string host;
-    std::string name;
-    std::string directory;  ///< only its digest is sent
-    std::vector<std::string> labels;
-    std::string state;
-    std::string why;
-    std::int64_t current = 0;
-    std::int64_t newest = 0;
-    std::int64_t sequence = 0;
-    std::optional<Download> download;  ///< A change of this alone waits for the next periodic report.
-    std::string digest{};              ///< of `newest`, in hex; empty: it has no head
-    // As with `download`, a change of these two is not sent at once.
-    std::optional<std::int64_t>
-        checked_ago{};       ///< seconds since the start of the last health check that passed
-    std::string head{};      ///< the signed head, for a tracker that has lost it; may be empty
-    std::string instance{};  ///< differs for each run of a daemon
-    bool pinned = false;
-};
 
 /// The maximum time between two reports. A tracker calls a host silent after three of them; 1,000 hosts send
 /// it about 80 reports a second.
@@ -62,7 +36,8 @@ class HostReports {
 
     /// Whether tell() would send a report even if nothing has changed.
     [[nodiscard]] bool is_due(Time now) const;
-    void tell(const HostReport& report, Time now);
+    /// A change of the figures, the head or the last health check alone waits for the next periodic report.
+    void tell(channel::FollowerReport report, Time now);
     /// Makes the next periodic report due now, so that those of all channels travel together.
     void advance(Time now);
     /// Makes the next report due at once, for a tracker that may have been restarted.
@@ -71,7 +46,7 @@ class HostReports {
     /// @param package_of  returns the channel::Package with this digest, or an empty string
     void send_release_if_asked(const std::function<std::string(const channel::Sha256&)>& package_of);
     /// Whether every tracker has accepted or refused this report.
-    [[nodiscard]] bool is_answered(const HostReport& report) const;
+    [[nodiscard]] bool is_answered(const channel::FollowerReport& report) const;
     /// Whether a tracker has answered, since the last call, that another machine uses this host's id.
     [[nodiscard]] bool take_duplicate() { return std::exchange(duplicate_, false); }
     /// True where the news is of a request of its own.
@@ -81,7 +56,7 @@ class HostReports {
     struct Tracker {
         std::string url;                            ///< of the channel
         fetch::HttpRequests::Id request = 0;        ///< 0: none is in flight
-        std::string sent;                           ///< the last report, without its download
+        std::string sent;                           ///< the last report, without its figures
         long status = 0;                            ///< of the response to it; 0: there was none
         std::chrono::seconds pause{0};              ///< after it, if it is accepted
         Time again_at{};                            ///< the next report, or the timeout of the request
@@ -103,7 +78,8 @@ class Departures {
     using Time = HostReports::Time;
 
     /// @param reports  the channel's, so that a report in flight arrives before the last one
-    void add(const std::string& channel, std::unique_ptr<HostReports> reports, HostReport last, Time now);
+    void add(const std::string& channel, std::unique_ptr<HostReports> reports, channel::FollowerReport last,
+             Time now);
     /// For a channel that is followed again.
     void cancel(const std::string& channel) { pending_.erase(channel); }
     [[nodiscard]] bool empty() const { return pending_.empty(); }
@@ -113,7 +89,7 @@ class Departures {
   private:
     struct Departure {
         std::unique_ptr<HostReports> reports;
-        HostReport last;
+        channel::FollowerReport last;
         Time until;
     };
     std::map<std::string, Departure> pending_;

@@ -78,7 +78,7 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now) 
             host.id = one.value("host", "");
             host.name = one.value("name", "");
             host.labels = one.value("labels", std::vector<std::string>());
-            host.state = one.value("state", "");
+            host.state = one.value("release_state", one.value("state", ""));
             host.why = one.value("why", "");
             host.newest = one.value("newest", std::int64_t{0});
             host.sequence = one.value("sequence", std::int64_t{0});
@@ -117,17 +117,6 @@ std::vector<channel::Wave> parse_waves(const std::string& text) {
         waves.push_back(wave);
     }
     return waves;
-}
-
-std::string describe_wave(const channel::Wave& wave) {
-    if (wave.share == channel::kBuckets) return "everybody";
-    std::string words;
-    for (const std::string& label : wave.labels)
-        words += fmt::format("{}label {}", words.empty() ? "" : ", ", label);
-    if (wave.share > 0)
-        words += fmt::format("{}{:g} %", words.empty() ? "" : ", ",
-                             100.0 * static_cast<double>(wave.share) / channel::kBuckets);
-    return words;
 }
 
 std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,

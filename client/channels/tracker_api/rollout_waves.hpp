@@ -42,9 +42,6 @@ std::vector<HostStatus> read_hosts(const std::string& answer, std::int64_t now);
 /// set. Throws Error (kUsage).
 std::vector<channel::Wave> parse_waves(const std::string& text);
 
-/// Returns a text such as "label canary, 10 %".
-std::string describe_wave(const channel::Wave& wave);
-
 /// Raises each share until it includes a host that is not silent, and that the wave's labels do not include
 /// already.
 std::vector<channel::Wave> widen_to_hosts(std::vector<channel::Wave> waves,

@@ -36,7 +36,8 @@ TrackerLinks::News news_for(fetch::HttpRequests::Id id, TrackerLinks::News news,
 
 }  // namespace
 
-TrackerLinks::TrackerLinks(const fetch::Authorize& authorize, std::function<nlohmann::json()> describe_host)
+TrackerLinks::TrackerLinks(const fetch::Authorize& authorize,
+                           std::function<channel::HostReport()> describe_host)
     : describe_host_(std::move(describe_host)),
       direct_{fetch::HttpLoop(0, authorize)},
       limited_{fetch::HttpLoop(1, authorize)} {}
@@ -132,7 +133,7 @@ void TrackerLinks::open_stream(const std::string& server, Link& link) {
 
 void TrackerLinks::send_reports(const std::string& server, Link& link) {
     constexpr std::size_t kMaxReports = 100;  // well within a tracker's limit for a body
-    nlohmann::json body = describe_host_();
+    nlohmann::json body = try_parse_json(channel::write_report(describe_host_()));
     std::set<std::string> keys;
     for (const auto& [id, one] : link.reports) {
         if (link.batch.size() == kMaxReports) break;

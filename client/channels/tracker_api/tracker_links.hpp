@@ -9,6 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "channel/reports.hpp"
 #include "common/fetch/http_loop.hpp"
 
 namespace shoal::client {
@@ -21,7 +22,7 @@ class TrackerLinks final : public fetch::HttpRequests {
     using News = fetch::HttpLoop::News;
 
     /// @param describe_host  returns the host's own report
-    TrackerLinks(const fetch::Authorize& authorize, std::function<nlohmann::json()> describe_host);
+    TrackerLinks(const fetch::Authorize& authorize, std::function<channel::HostReport()> describe_host);
 
     Id ask(fetch::HttpRequest request, std::size_t most) override;
     Id listen(fetch::HttpRequest request) override;
@@ -76,7 +77,7 @@ class TrackerLinks final : public fetch::HttpRequests {
     void take_events(Link& link, const News& news, std::vector<News>& all);
     void take_answers(const std::string& server, Link& link, const News& news, std::vector<News>& all);
 
-    std::function<nlohmann::json()> describe_host_;
+    std::function<channel::HostReport()> describe_host_;
     Loop direct_;                                     ///< for streams and reports, which must not wait
     Loop limited_;                                    ///< for roots and manifests
     std::map<std::string, Link> links_;               ///< by SCHEME://AUTHORITY

@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import sqlite3
+import time
 import unittest
 import unittest.mock
 
@@ -31,6 +32,13 @@ class HostListCase(FollowingCase):
     def report(self, name, state="healthy", code=200, **fields):
         body = {"host": f"id-{name}", "name": name, "labels": [], "state": state, "why": "", "current": 1, "newest": 1, "sequence": 1, **fields}
         self.assertEqual(self.call("PUT", "?host", json.dumps(body).encode())[0], code)
+
+    def report_machine(self, name, **fields):
+        body = json.dumps({"host": f"id-{name}", "name": name, **fields}).encode()
+        self.assertEqual(self.tracker.request("/api/v1/hosts", "POST", body, {"Authorization": f"Bearer {TOKEN}"}).status, 200)
+
+    def machines(self, tracker=None):
+        return json.loads(self.get("/api/v1/hosts", tracker))["hosts"]
 
     def forget(self, host, code=0):
         return self.shoal("channel", "forget", "camera/latest", host, "--token-file", "token", code=code)
@@ -177,22 +185,35 @@ class Reports(HostListCase):
         self.assertEqual([host["host"] for host in self.hosts()], ["second"])
         self.assertIn("host gpu1 removed", self.shoal("channel", "log", "camera/latest"))
 
-    def test_a_database_of_version_7_keeps_its_hosts(self):
-        self.report("older", labels=["canary"])
-        before = self.hosts()
+    def test_a_database_of_version_10_keeps_every_field_of_its_hosts_and_its_watcher(self):
         self.tracker.stop()
+        now, digest = int(time.time()), "ab" * 32
+        rows = [("a", "busy", "canary,big,@pinned", "fetching", 'a "slow" disk', 1, 2, 3, now - 9, now, "::1 srv", 300, 125, 1000, digest, now - 5),
+                ("b", "older", "", "healthy", "", 1, 1, 1, now, now, "", 0, 0, 0, "", 0),
+                ("c", "pinned", "@pinned", "healthy", "", 1, 1, 1, now, now, "", 300, 0, 0, "", 0),
+                ("d", "gone", "big", "replaced", "", 1, 1, 1, now, now, "", 300, 0, 0, "", 0),
+                ("publish --watch", "cam1", "", "replaced", "no space", 0, 0, 0, 0, now, "", 300, 0, 0, digest, 0)]
         with contextlib.closing(sqlite3.connect(self.folder / "db")) as database:
-            for column in ("report_interval", "permille", "rate", "digest", "checked_at"):
-                database.execute(f"ALTER TABLE channel_host DROP COLUMN {column}")
-            for column in ("highest_release", "highest_sequence", "change"):
-                database.execute(f"ALTER TABLE channel DROP COLUMN {column}")
-            database.execute("PRAGMA user_version = 7")
+            database.executescript("""DROP TABLE report; PRAGMA user_version = 10;
+                CREATE TABLE channel_host (channel, host, name, labels, state, why, current, newest, sequence, since, seen_at, place, report_interval,
+                                           permille, rate, digest, checked_at)""")
+            database.executemany(f"INSERT INTO channel_host VALUES ('camera/latest'{', ?' * 16})", rows)
             database.commit()
         self.tracker.start()
-        self.assertEqual(self.hosts(), before)
-        self.report("older", interval=300)
-        self.tracker.restart()
-        self.assertEqual(self.hosts()[0]["interval"], 300)
+        busy, older, pinned = self.hosts()
+        expected = {"host": "a", "labels": ["canary", "big"], "pinned": True, "state": "fetching", "why": 'a "slow" disk', "current": 1, "newest": 2,
+                    "sequence": 3, "since": now - 9, "seen_at": now, "interval": 300, "percent": 12.5, "bytes_per_second": 1000, "digest": digest,
+                    "checked_at": now - 5}
+        self.assertEqual({key: busy[key] for key in expected}, expected)
+        self.assertEqual([(host["labels"], host["state"]) for host in (older, pinned)], [([], "healthy"), ([], "pinned")])
+        self.assertEqual(json.loads(self.call("GET", "?status")[1])["watcher"], {"name": "cam1", "state": "failing", "problem": "no space", "seen_at": now})
+
+    def test_a_dead_host_without_a_channel_is_listed_after_a_restart(self):
+        self.report_machine("mirror1", zone="hall-1")
+        self.restart_later(120)
+        machine, = self.machines()
+        self.assertEqual([machine[key] for key in ("zone", "state", "attention", "stale")], ["hall-1", "silent", True, True])
+        self.assertIn('shoal_tracker_hosts_needing_attention{state="silent"} 1\n', self.get("/metrics"))
 
 
 class SharedTrackers(HostListCase):
@@ -207,12 +228,18 @@ class SharedTrackers(HostListCase):
         self.report("gone", interval=300)
         for percent in (10, 20):
             self.report("slow", "fetching", interval=300, percent=percent, bytes_per_second=5000)
+        self.report_machine("mirror1", zone="hall-1", version="9.9.9", interval=300)
         self.forget("gone")
         wait_until(lambda: self.states() == {"dead": "silent", "slow": "fetching"}, "a silent host")
         wait_until(lambda: self.hosts(other) == self.hosts(), "the same list")
         self.assertEqual(self.hosts(other)[1]["percent"], 20)
+        wait_until(lambda: self.machines(other) == self.machines(), "the same machines")
+        self.assertEqual(self.machines(other)[1]["zone"], "hall-1")
+        log = "/api/v1/channels/camera/latest?log"
         with Tracker(*shared) as fresh:
             self.assertEqual(self.hosts(fresh), self.hosts())
+            self.assertEqual(self.machines(fresh), self.machines())
+            self.assertEqual([one["release"] for one in json.loads(self.get(log, fresh))["rollouts"]], [1])
 
 
 if __name__ == "__main__":

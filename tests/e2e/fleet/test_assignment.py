@@ -224,17 +224,18 @@ class NamedReleases(AssignmentCase):
 shoal.publish("llm/prod", "{first}").stop()
 print(shoal.assign("llm/prod", {{"gpu": ["b"]}}))
 shoal.publish("llm/prod", "{first}").stop()
-shoal.publish("llm/prod", "{second}", options=["--staged"]).stop()
+with shoal.publish("llm/prod", "{second}", options=["--staged"]) as staged:
+    print(staged.record.outcome, staged.record.slowest[0].name, staged.record.origin_copies > 0)
 print(shoal.diff("llm/prod@1", "llm/prod@2"))
-print(shoal.rollout("llm/prod", 2, waves="100%", options=["--soak", "0s"]))
-print(shoal.rollback("llm/prod"))
+print(done := shoal.rollout("llm/prod", 2, waves="100%", options=["--soak", "0s"]), [wave.name for wave in done.record.waves])
+print(back := shoal.rollback("llm/prod"), back.record.outcome)
 print(shoal.follow("llm/prod@2", files="a").files, shoal.wait("llm/prod@2").endswith("/current"))
 """
         done = run(as_user("python3", "-c", script), self.origin)
-        self.assertEqual(done.stdout.splitlines(), ["Assignment(hosts=('node1',), missing=())",
+        self.assertEqual(done.stdout.splitlines(), ["Assignment(hosts=('node1',), missing=())", "staged node1 True",
                                                     "[FileChange(path='a', change='unknown', size=1), FileChange(path='b', change='changed', size=2)]",
-                                                    "Rollout(channel='llm/prod', release=2, healthy=1, skipped=(), pinned=())",
-                                                    "Rollback(channel='llm/prod', release=1, before=2, already=False)", "('a',) True"], done.stderr)
+                                                    "Rollout(channel='llm/prod', release=2, healthy=1, skipped=(), pinned=()) ['staging', 'everybody']",
+                                                    "Rollback(channel='llm/prod', release=1, before=2, already=False) finished", "('a',) True"], done.stderr)
 
 
 class Traffic(AssignmentCase):

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "tests/channel/channel_fixture.hpp"
-#include "tests/tracker/channels/publications.hpp"
+#include "tests/tracker/channels/followers.hpp"
 
 /// Two trackers that hear of each other's channels, without anything between them.
 namespace shoal::tracker {
@@ -28,7 +28,7 @@ struct Side {
         feed.for_trackers().take_changes(changes);
         for (const std::string& name : changes.removed_channels) to.feed.remove(name);
         for (const ChannelRecord& record : changes.channels) to.feed.merge(record, changes.releases);
-        for (const HostRecord& record : changes.hosts) to.feed.merge(record);
+        for (const ReportRecord& record : changes.reports) to.feed.merge(record);
         for (const EventRecord& record : changes.events) to.feed.merge(record);
         return changes.size();
     }
@@ -91,42 +91,43 @@ TEST_F(ChannelFeedTest, ANewRootTakesAwayWhatItsKeysHaveNotSigned) {
 
 TEST_F(ChannelFeedTest, TheLaterReportOfAHostCounts) {
     exchange();
-    HostRecord host{kName, "1", "node1", "", "fetching", "", 0, 1, 1, 0, 100};
-    one.channels.hosts.report(host);
+    FollowerReport host = follower("1", "fetching");
+    one.channels.followers.report(host);
     host.state = "healthy";
     host.seen_at = 101;
-    two.channels.hosts.report(host);
+    two.channels.followers.report(host);
     exchange();
     for (const Side* side : {&one, &two}) {
-        ASSERT_EQ(side->channels.hosts.of(kName).size(), 1u);
-        EXPECT_EQ(side->channels.hosts.of(kName).front().state, "healthy");
+        ASSERT_EQ(side->channels.followers.of(kName).size(), 1u);
+        EXPECT_EQ(side->channels.followers.of(kName).front().state, "healthy");
     }
     for (const char* const state : {"switched", "healthy", "fetching"}) {
         host.state = state;
-        one.channels.hosts.report(host);
+        one.channels.followers.report(host);
         exchange();
-        EXPECT_EQ(two.channels.hosts.of(kName).front().state, state) << "all within a second";
+        EXPECT_EQ(two.channels.followers.of(kName).front().state, state) << "all within a second";
     }
     host.seen_at += 600;
-    one.channels.hosts.report(host);
+    one.channels.followers.report(host);
     exchange();
-    EXPECT_EQ(two.channels.hosts.of(kName).front().seen_at, 701) << "it is still there, which is news too";
+    EXPECT_EQ(two.channels.followers.of(kName).front().seen_at, 701)
+        << "it is still there, which is news too";
 }
 
 TEST_F(ChannelFeedTest, ReportsDoNotPileUpWhileTheDatabaseTakesNone) {
     exchange();
-    one.channels.hosts.report({kName, "quiet", "node1", "", "healthy", "", 1, 1, 1, 0, 100});
-    HostRecord host{kName, "loud", "node2", "", "fetching", "", 0, 1, 1, 0, 100};
+    one.channels.followers.report(follower("quiet"));
+    FollowerReport host = follower("loud", "fetching");
     for (host.sequence = 1; host.sequence <= 100; ++host.sequence) {
-        one.channels.hosts.report(host);
+        one.channels.followers.report(host);
         exchange();
     }
     for (Side* side : {&one, &two}) {
         Changes waiting;
         side->feed.take_changes(waiting);
-        ASSERT_THAT(waiting.hosts, testing::SizeIs(testing::AllOf(testing::Ge(2u), testing::Le(4u))));
-        EXPECT_THAT(waiting.hosts, testing::Contains(testing::Field(&HostRecord::host, "quiet")));
-        EXPECT_EQ(waiting.hosts.back().sequence, 100);
+        ASSERT_THAT(waiting.reports, testing::SizeIs(testing::AllOf(testing::Ge(2u), testing::Le(4u))));
+        EXPECT_THAT(waiting.reports, testing::Contains(testing::Field(&ReportRecord::id, "quiet")));
+        EXPECT_THAT(waiting.reports.back().json, testing::HasSubstr(R"("sequence":100,)"));
     }
 }
 
@@ -173,14 +174,14 @@ TEST_F(ChannelFeedTest, ARemovedChannelGoesEverywhereAndMayComeBack) {
 
 TEST_F(ChannelFeedTest, WhatWasHeardIsNotToldAgain) {
     one.channels.table.publish(kName, publication(1), kNow);
-    one.channels.hosts.report({kName, "1", "node1", "", "healthy", "", 0, 1, 1, 0, 100});
+    one.channels.followers.report(follower("1"));
     one.channels.log.add({kName, 101, "10.0.0.1", "release 1"});
     EXPECT_GT(one.tell(two), 0u);
     EXPECT_EQ(two.tell(one), 0u) << "it could come behind the channel's removal";
     Changes written;
     two.feed.take_changes(written);
     EXPECT_EQ(written.channels.size(), 1u);
-    EXPECT_EQ(written.hosts.size(), 1u);
+    EXPECT_EQ(written.reports.size(), 1u);
     EXPECT_EQ(written.events.size(), 1u);
 }
 

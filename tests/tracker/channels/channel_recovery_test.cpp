@@ -4,9 +4,8 @@
 
 #include "channel/ed25519.hpp"
 #include "common/text/hex.hpp"
-#include "tests/tracker/channels/publications.hpp"
+#include "tests/tracker/channels/followers.hpp"
 #include "tracker/channels/channel_table.hpp"
-#include "tracker/channels/host_list.hpp"
 
 namespace shoal::tracker {
 namespace {
@@ -102,19 +101,8 @@ TEST_F(RestoredTracker, RemembersItsNumbersAfterAKeyIsReplacedAndARestart) {
     EXPECT_EQ(restarted.all().at(0).used, (channel::UsedNumbers{5, 8}));
 }
 
-TEST_F(RestoredTracker, CountsAHostAsHealthyOnlyForTheReleaseThatItReports) {
-    HostRecord host{kName, "id", "gpu1", "", "healthy", "", 1, 1, 1};
-    host.digest = hex(channel::view(view().digest));
-    EXPECT_EQ(assess_host(host, view(), 0).state, "healthy");
-    host.digest = std::string(64, 'a');
-    EXPECT_EQ(assess_host(host, view(), 0).state, "behind");
-    host.digest.clear();
-    host.newest = host.sequence = 3;
-    EXPECT_EQ(assess_host(host, view(), 0).state, "behind") << "an older follower that is ahead";
-}
-
-std::vector<HostRecord> reported_at(std::int64_t time, std::int64_t sequence = 1) {
-    return {{"a", "id", "gpu1", "", "healthy", "", 1, 1, sequence, time, time}};
+std::vector<channel::FollowerReport> reported_at(std::int64_t time, std::int64_t sequence = 1) {
+    return {follower("id", "healthy", sequence, time)};
 }
 
 TEST(ChannelRecovery, AHostWithoutAHeadConfirmsNothingAndDelaysNoFirstRelease) {

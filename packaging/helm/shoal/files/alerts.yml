@@ -164,20 +164,26 @@ groups:
         annotations:
           summary: "{{ $value }} hosts get nothing of {{ $labels.info_hash }}"
       - alert: ShoalHostsUnhealthy
-        expr: sum by (instance, channel, state) (shoal_tracker_channel_hosts{state=~"failed|silent|behind"}) > 0
+        expr: sum by (instance, state) (shoal_tracker_hosts_needing_attention) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} hosts of {{ $labels.channel }} are in the state {{ $labels.state }}"
+          summary: "{{ $value }} hosts in the state {{ $labels.state }} need attention"
+      - alert: ShoalReleaseFailed
+        expr: sum by (instance, channel) (shoal_tracker_channel_problem{kind=~"change|release"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last release of {{ $labels.channel }} has failed or is lost"
       - alert: ShoalWatcherUnhealthy
-        expr: sum by (instance, channel) (shoal_tracker_channel_watcher{state=~"failing|silent"}) > 0
+        expr: sum by (instance, channel) (shoal_tracker_channel_problem{kind="watcher"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The watcher of {{ $labels.channel }} is failing or silent"
-      # A watcher renews a head at half of its lifetime, so the last third means that nobody does. Both also fire after the expiry.
+      # The tracker decides when a renewal is due. Both also fire after the expiry.
       - alert: ShoalChannelHeadExpires
-        expr: shoal_tracker_channel_head_expiry_timestamp_seconds - time() < shoal_tracker_channel_head_lifetime_seconds / 3
+        expr: shoal_tracker_channel_head_expiry_timestamp_seconds - time() and ignoring (kind) shoal_tracker_channel_problem{kind="head"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -185,7 +191,7 @@ groups:
             The head of {{ $labels.channel }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}:
             run 'shoal channel renew {{ $labels.channel }}'
       - alert: ShoalChannelRootExpires
-        expr: shoal_tracker_channel_root_expiry_timestamp_seconds - time() < 30 * 86400
+        expr: shoal_tracker_channel_root_expiry_timestamp_seconds - time() and ignoring (kind) shoal_tracker_channel_problem{kind="root"} > 0
         for: 5m
         labels: {severity: warning}
         annotations:

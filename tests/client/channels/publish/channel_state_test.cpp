@@ -125,6 +125,9 @@ struct StartingTracker : ChannelControl {
     [[nodiscard]] std::optional<channel::InfoHash> torrent_of(const channel::ReleaseName&) const override {
         return {};
     }
+    [[nodiscard]] std::optional<channel::RolloutRecord> conclude(const channel::RolloutJob&) const override {
+        return {};
+    }
     void record(const channel::Change&) const override { ADD_FAILURE(); }
     void send_head(const channel::Change&, const std::optional<channel::Wave>&,
                    const std::optional<channel::InfoHash>&) const override {

@@ -72,6 +72,9 @@ class RolloutTest : public testing::Test, public ChannelControl {
         }
         return all;
     }
+    [[nodiscard]] std::optional<channel::RolloutRecord> conclude(const channel::RolloutJob&) const override {
+        return {};
+    }
     void record(const channel::Change& change) const override { change_ = change; }
     void send_head(const channel::Change& change, const std::optional<channel::Wave>& wave,
                    const std::optional<channel::InfoHash>&) const override {
@@ -142,8 +145,8 @@ TEST_F(LeavingHostsTest, TheNextHostReplacesTheOnlyOneOfAWaveAndNoLaterWaveSends
 TEST_F(LeavingHostsTest, AHostThatLeavesDuringTheSoakIsReplacedToo) {
     first_stays_for_ = 1;
     EXPECT_EQ(roll(), ExitCode::kDone);
-    EXPECT_THAT(events_,
-                ElementsAre("wave", "healthy", "healthy", "wave", "healthy", "wave", "healthy", "done"));
+    EXPECT_THAT(events_, ElementsAre("wave", "healthy", "healthy", "wave", "healthy", "wave", "healthy",
+                                     "result", "done"));
 }
 
 TEST_F(LeavingHostsTest, TheShareStaysWhileTheTrackerMayNotHaveHeardFromAllHosts) {
@@ -156,7 +159,7 @@ TEST_F(LeavingHostsTest, TheShareStaysWhileTheTrackerMayNotHaveHeardFromAllHosts
 TEST_F(RolloutTest, SendsOneHeadForEachWave) {
     EXPECT_EQ(roll(), ExitCode::kDone);
     EXPECT_THAT(sent_, ElementsAre("2 to canary", "2 to all"));
-    EXPECT_THAT(events_, ElementsAre("wave", "healthy", "wave", "healthy", "done"));
+    EXPECT_THAT(events_, ElementsAre("wave", "healthy", "wave", "healthy", "result", "done"));
 }
 
 TEST_F(RolloutTest, GoesBackBeforeTheNextWaveIfAHostFails) {
@@ -257,7 +260,7 @@ TEST_F(RolloutTest, StagingNeverTakesTheReleaseFromAHostThatHasSwitched) {
     head_.wave->labels = {"canary"};
     EXPECT_EQ(roll(), ExitCode::kDone);
     EXPECT_THAT(sent_, IsEmpty());
-    EXPECT_THAT(events_, ElementsAre("fetched"));
+    EXPECT_THAT(events_, ElementsAre("fetched", "result"));
 }
 
 TEST_F(RolloutTest, SendsNothingForAnUnknownLabelOrAWrongRelease) {

@@ -26,7 +26,7 @@ class HostReportsTest : public testing::Test {
 
     FakeRequests http_;
     HostReports reports_{http_, {"http://tracker/channel"}, [] { return 1.0; }};
-    HostReport report_;
+    channel::FollowerReport report_;
     HostReports::Time now_;
 };
 
@@ -37,9 +37,9 @@ TEST_F(HostReportsTest, SendsAChangeAtOnceAndThenRepeatsItWithinTheInterval) {
 }
 
 TEST_F(HostReportsTest, ProgressAloneWaitsForThePeriodicReport) {
-    report_.download = HostReport::Download{};
     for (const int seconds : {0, 2, 4, 5, 5}) {
-        report_.download->progress += 0.1;
+        report_.percent = report_.percent.value_or(0) + 10;
+        report_.seconds.download = report_.percent;
         EXPECT_EQ(until_next(), seconds);
     }
 }
