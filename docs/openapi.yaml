@@ -122,6 +122,7 @@ paths:
         - {name: registered, in: query, schema: {type: boolean}}
         - {name: text, in: query, description: "part of the name, or how the hash begins", schema: {type: string}}
         - {name: sort, in: query, schema: {type: string, enum: [newest, activity]}}
+        - {name: release, in: query, description: "only the torrents of channels' releases, or only the others", schema: {type: boolean}}
         - {name: once, in: query, description: "a hybrid torrent, which has two swarms, is listed once", schema: {type: boolean}}
         - {name: details, in: query, description: "also who is furthest behind, and who is lost", schema: {type: boolean}}
         - {$ref: "#/components/parameters/Offset"}
@@ -799,6 +800,7 @@ components:
         state: {type: string, enum: [seed, leecher, partial seed, lost]}
         percent: {$ref: "#/components/schemas/Percent"}
         left: {type: [integer, "null"], minimum: 0}
+        rate_known: {type: boolean, description: "if false, bytes_per_second is 0"}
         bytes_per_second: {$ref: "#/components/schemas/Count"}
         site: {type: [string, "null"]}
         stalled: {type: boolean}
@@ -809,10 +811,10 @@ components:
       required: [info_hash, info_hashes, registered, name, size, seeds, leechers, downloaders, partial_seeds, completed, lost, created, last_active]
       properties: &torrent
         info_hash: {$ref: "#/components/schemas/Hash"}
-        info_hashes: {type: array, minItems: 1, maxItems: 2, items: {$ref: "#/components/schemas/Hash"}, description: "two for a registered hybrid, v1 first"}
+        info_hashes: {type: array, minItems: 1, maxItems: 2, items: {$ref: "#/components/schemas/Hash"}, description: "two for a hybrid, v1 first"}
         registered: {type: boolean}
-        name: {type: [string, "null"], description: "null: not registered"}
-        size: {type: [integer, "null"], minimum: 0}
+        name: {type: [string, "null"], description: "from the registration, or else from the progress reports of shoal's hosts"}
+        size: {type: [integer, "null"], minimum: 0, description: "the same, or else estimated"}
         seeds: {$ref: "#/components/schemas/Count"}
         leechers: {type: integer, minimum: 0, description: "downloaders and partial seeds"}
         downloaders: {$ref: "#/components/schemas/Count"}
@@ -822,6 +824,10 @@ components:
         bytes_per_second: {$ref: "#/components/schemas/Count"}
         seconds_left: {type: [integer, "null"], minimum: 0, description: "until 99 % of those that receive something are done"}
         stalled: {$ref: "#/components/schemas/Count"}
+        problem: {type: [string, "null"], description: 'such as "2 lost, 1 stalled, no seed"'}
+        unknown_rates: {type: integer, minimum: 0, description: "downloaders whose rate is unknown, and missing from bytes_per_second"}
+        age: {type: integer, minimum: 0, description: seconds since the oldest figure of a downloader arrived}
+        percent_unfinished: {type: [number, "null"], description: the mean progress of the peers that are not seeds}
         percent:
           description: the mean; what half of the hosts have at least; what 99 % of them have at least
           oneOf:
