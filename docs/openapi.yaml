@@ -464,8 +464,9 @@ paths:
     post:
       tags: [daemon]
       operationId: rpc
-      summary: The Transmission RPC, version 17
+      summary: The Transmission RPC, version 18
       description: >-
+        This schema is that of the older protocol. A body with the member jsonrpc, or an array, is JSON-RPC 2.0 as in Transmission 4.1, whose notifications are answered with 204.
         The first request of a client is answered with 409 and a session id, which it repeats in each. Methods are those of
         Transmission's rpc-spec.md; docs/daemon.md says which are answered. A method that fails is answered with 200, and with
         its reason in `result`.
