@@ -662,7 +662,7 @@ components:
         version: {type: string, description: empty if it is unknown}
         labels: {type: array, items: {type: string}}
         free_bytes: {type: [integer, "null"]}
-        state: {type: string, description: the worst state of its channels}
+        state: {type: string, description: "the worst state of its channels, of which a staged one counts as healthy"}
         percent: {type: [number, "null"]}
         problem: {type: string}
         seen_at: {type: integer}

@@ -24,8 +24,10 @@ struct EqualHosts {
 std::string releases_cell(const nlohmann::json& host) {
     std::vector<std::string> releases;
     for (const nlohmann::json& channel : host.at("channels"))
-        releases.push_back(channel.at("name").get<std::string>() + " " +
-                           (channel.at("current") == 0 ? "none" : dump_json(channel.at("current"))));
+        releases.push_back(
+            channel.at("name").get<std::string>() + " " +
+            (channel.at("current") == 0 ? "none" : dump_json(channel.at("current"))) +
+            (channel.value("staged", false) ? " (" + dump_json(channel.at("newest")) + " staged)" : ""));
     return fmt::format("{}", fmt::join(releases, ", "));
 }
 

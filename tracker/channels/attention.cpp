@@ -164,7 +164,7 @@ void assess_machine(ListedMachine& machine, std::int64_t now) {
     machine.problem = own;
     if (!own.empty()) machine.state = "failed";
     for (const ListedMachine::Channel& one : machine.channels) {
-        if (urgency_of(one.state) < urgency_of(machine.state)) machine.state = one.state;
+        if (!one.is_healthy() && urgency_of(one.state) < urgency_of(machine.state)) machine.state = one.state;
         if (one.state == "fetching" && one.percent)
             machine.percent = std::min(machine.percent.value_or(*one.percent), *one.percent);
         if (!one.attention || (!own.empty() && one.why == own)) continue;

@@ -28,6 +28,8 @@ struct Assessment {
     bool attention = false;         ///< It has a problem. Downloads, checks and warm-ups are none.
     bool stale = false;             ///< see ReportBase::is_stale()
     bool staged = false;            ///< It has the release, and serves another one until its wave comes.
+
+    [[nodiscard]] bool is_healthy() const { return state == "healthy" || (staged && !attention); }
 };
 
 struct ListedHost : Assessment {
@@ -37,8 +39,6 @@ struct ListedHost : Assessment {
     std::string zone;
     std::int64_t since = 0;            ///< in this state
     std::optional<std::int64_t> rate;  ///< bytes a second; none: it does not download, or that is unknown
-
-    [[nodiscard]] bool is_healthy() const { return state == "healthy" || (staged && !attention); }
 };
 
 inline constexpr std::array<std::string_view, 6> kProblemKinds{"hosts", "change", "watcher",

@@ -23,6 +23,7 @@ using ChangeState = channel::Change::State;
 
 constexpr std::size_t kSlowestHosts = 5;
 constexpr std::size_t kNamedHosts = 10;
+constexpr double kNoticeable = 0.1;  // seconds
 constexpr std::size_t kMaxWaves = 50;
 constexpr std::size_t kMaxHostName = 64;  // characters, as the next
 constexpr std::size_t kMaxReason = 200;
@@ -108,7 +109,7 @@ void count_hosts(RolloutRecord& record, const ChannelView& view, const std::vect
     if (!record.failed.empty())
         set_cause(record, "failure", record.failed.front().name,
                   "the failure of " + record.failed.front().name);
-    else if (!timed.empty())
+    else if (!timed.empty() && timed.front()->seconds.total() >= kNoticeable)
         blame_longest_phase(record, *timed.front());
     else
         set_cause(record, {}, {}, {});
@@ -255,9 +256,13 @@ void RolloutHistory::observe_all() {
     std::vector<std::string> names;
     {
         const Lock lock(mutex_);
-        for (const auto& [name, records] : records_)
-            if (const RolloutRecord* const one = last(name); !one->ended_at && !one->waves.back().ready_at)
-                names.push_back(name);
+        for (const auto& [name, records] : records_) {
+            const RolloutRecord& record = records.rbegin()->second;
+            const RolloutWave& wave = record.waves.back();
+            // A wave may wait for a host for ever, so the pauses grow to a hundredth of its time.
+            const bool is_due = 100 * (now() - record.updated_at) >= now() - wave.began_at;
+            if (!record.ended_at && !wave.ready_at && is_due) names.push_back(name);
+        }
     }
     for (const std::string& name : names)
         if (const auto view = table_.find(name)) observe(*view);

@@ -33,7 +33,8 @@ void FollowerReports::observe(const FollowView& view, const SlowView& slow, Time
         limits_.clear();
     } else if (is_timing_ && phase_ != nullptr && passed > 0) {
         seconds_.*phase_ = (seconds_.*phase_).value_or(0) + passed;
-        if (phase_ == &PhaseSeconds::download) {
+        constexpr double kRatesAreKnown = 2;  // seconds; before that, every download seems to stall
+        if (phase_ == &PhaseSeconds::download && seconds_.download >= passed + kRatesAreKnown) {
             Limit& limit = limits_[slow_.cause];
             limit = {limit.seconds + passed, slow_.why};
         }

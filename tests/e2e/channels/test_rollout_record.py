@@ -4,7 +4,7 @@ import json
 import signal
 import unittest
 
-from channel_support import FollowingCase
+from channel_support import FollowingCase, enter_own_network, start_local_daemon
 from client_support import random_file
 from named_machine import NamedMachine
 from shoal_testing.processes import wait_until
@@ -65,6 +65,26 @@ class RolloutRecords(FollowingCase):
         wait_until(lambda: [one["outcome"] for one in self.records()] == ["finished", "undone", "finished"], "the third record")
         self.assertEqual(self.status()["verdict"], "healthy")
         self.assertRegex(self.shoal("channel", "log", "camera/latest"), r"(?s)publish of release 2 by \S+@\S+\n  staging: .*release 2 undone: 0 of 1 host ready")
+
+
+class WithADaemon(FollowingCase):
+    def setUp(self):
+        enter_own_network()
+        super().setUp()
+
+    def test_the_origins_copies_are_those_of_this_release_even_if_it_is_quick(self):
+        start_local_daemon(self)
+        NamedMachine(self, "gpu1").follow()
+        first = self.content.read_bytes()
+        copies = []
+        for number, data in enumerate((first, first[::-1], first)):
+            content = self.folder / str(number) / "today"
+            content.parent.mkdir()
+            content.write_bytes(data)
+            said = self.shoal("publish", "camera/latest", content, "--key", "camera.key", "--wait", "--json")
+            copies.append(json.loads(said.splitlines()[-1])["rollout"]["origin_copies"])
+        self.assertGreaterEqual(min(copies[:2]), 1)
+        self.assertLess(copies[2], 1, "the host has kept the first release")
 
 
 if __name__ == "__main__":

@@ -64,7 +64,8 @@ class Publishing(WaitingCase):
         self.await_hosts("waiting", 2)
         events = [json.loads(line) for line in self.publish_and_wait(1, "--stop-at", "1", "--json").splitlines()]
         self.assertEqual([(one["hosts"], one["healthy"]) for one in events if one["event"] == "healthy"], [(2, 1)])
-        self.assertEqual(events[-1]["event"], "stopped")
+        self.assertEqual([one["event"] for one in events[-2:]], ["stopped", "result"])
+        self.assertEqual([events[-1]["rollout"][key] for key in ("outcome", "ready", "failed_count")], ["finished", 1, 1])
         self.assert_runs(good, 1)
         self.assertEqual(failing.view()["state"], "failed")
 

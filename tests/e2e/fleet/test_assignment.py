@@ -225,7 +225,7 @@ shoal.publish("llm/prod", "{first}").stop()
 print(shoal.assign("llm/prod", {{"gpu": ["b"]}}))
 shoal.publish("llm/prod", "{first}").stop()
 with shoal.publish("llm/prod", "{second}", options=["--staged"]) as staged:
-    print(staged.record.outcome, staged.record.slowest[0].name, staged.record.origin_copies > 0)
+    print(staged.record.outcome, staged.record.slowest[0].name, staged.record.origin_copies is not None)
 print(shoal.diff("llm/prod@1", "llm/prod@2"))
 print(done := shoal.rollout("llm/prod", 2, waves="100%", options=["--soak", "0s"]), [wave.name for wave in done.record.waves])
 print(back := shoal.rollback("llm/prod"), back.record.outcome)
