@@ -635,7 +635,7 @@ class RolloutRecord:
 def _error_of(code: int, text: str, result: Mapping[str, Any]) -> ShoalError:
     if code not in (_HOSTS_FAILED, _DEADLINE):
         return ShoalError(text)
-    error = ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text)
+    error: Union[ReleaseRejected, TimedOut] = ReleaseRejected(text) if code == _HOSTS_FAILED else TimedOut(None, text)
     error.record = RolloutRecord._of(result)
     return error
 

@@ -106,16 +106,13 @@ void count_hosts(RolloutRecord& record, const ChannelView& view, const std::vect
                              [](const auto* report) { return report->seconds.total(); });
     for (const FollowerReport* const report : timed | std::views::take(kSlowestHosts))
         record.slowest.push_back(rollout_host(*report));
-    if (!record.failed.empty())
-        set_cause(record, "failure", record.failed.front().name,
-                  "the failure of " + record.failed.front().name);
-    else if (!timed.empty() && timed.front()->seconds.total() >= kNoticeable)
+    if (!timed.empty() && timed.front()->seconds.total() >= kNoticeable)
         blame_longest_phase(record, *timed.front());
     else
         set_cause(record, {}, {}, {});
 }
 
-/// Derives the total time, and blames a wait that is longer than the work of the slowest host.
+/// Derives the total time, and blames what outweighs the work of the slowest host.
 void sum_up(RolloutRecord& record, double now) {
     double soak = 0;
     record.seconds = 0;
@@ -124,9 +121,12 @@ void sum_up(RolloutRecord& record, double now) {
         record.seconds = hundredths(record.seconds + std::max(0.0, end - wave.began_at));
         soak += wave.soak();
     }
-    if (!record.failed.empty()) return;
     const double work = record.slowest.empty() ? 0 : record.slowest.front().seconds.total();
-    if (!record.silent.empty() && record.outcome != "finished")
+    const bool tolerated = record.outcome == "finished";
+    if (!record.failed.empty() && !tolerated)
+        set_cause(record, "failure", record.failed.front().name,
+                  "the failure of " + record.failed.front().name);
+    else if (!record.silent.empty() && !tolerated)
         set_cause(record, "silent", record.silent.front().name,
                   "the silent host " + record.silent.front().name);
     else if (soak >= 1 && soak > work)
@@ -217,6 +217,8 @@ void RolloutHistory::save(const std::string& channel, RolloutRecord record) {
 }
 
 void RolloutHistory::follow(const ChannelView& view) {
+    // Once a stolen key that signed such a sequence is revoked, its record would stay ahead of all others.
+    if (view.sequence > channel::UsedNumbers::kMax) return;
     {
         const Lock lock(mutex_);
         const RolloutRecord* const known = last(view.name);

@@ -28,7 +28,7 @@ constexpr std::string_view kTorrents = "/api/v1/torrents";
 constexpr std::string_view kStatus = "/api/v1/status";
 constexpr std::string_view kEvents = "/api/v1/events";
 
-// On the page, which can ask for more. An event goes to every open page each second.
+// In the event that goes to every subscriber each second.
 constexpr std::size_t kRegisteredShown = 50;
 constexpr std::size_t kOthersShown = 10;
 constexpr std::size_t kPeersNamed = 5;  // of each kind, of a torrent in a list

@@ -47,7 +47,7 @@ class Api {
     /// Puts into JSON what the server refused by itself. Leaves other paths' answers alone.
     void refuse(const http::Request& request, http::Response& response) const;
 
-    /// Once a second: sends the state of the fleet to whoever has the page open, which costs nothing while
+    /// Once a second: sends the state of the fleet to the subscribers of /events, which costs nothing while
     /// nobody has, and now and then the heads of channels to who follows them.
     void publish();
     void remove_unused_releases() { registry_.remove_unused_releases(now_()); }

@@ -66,6 +66,7 @@ class Publishing(WaitingCase):
         self.assertEqual([(one["hosts"], one["healthy"]) for one in events if one["event"] == "healthy"], [(2, 1)])
         self.assertEqual([one["event"] for one in events[-2:]], ["stopped", "result"])
         self.assertEqual([events[-1]["rollout"][key] for key in ("outcome", "ready", "failed_count")], ["finished", 1, 1])
+        self.assertNotEqual(events[-1]["rollout"]["cause"], "failure")
         self.assert_runs(good, 1)
         self.assertEqual(failing.view()["state"], "failed")
 

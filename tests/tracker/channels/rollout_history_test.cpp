@@ -104,6 +104,14 @@ TEST_F(Rollouts, AFailureOutlivesTheReturnAndLaterReleases) {
     EXPECT_EQ(records[1].outcome, "superseded");
 }
 
+TEST_F(Rollouts, AStolenKeysSequenceDoesNotEndTheHistory) {
+    view_.sequence = channel::UsedNumbers::kMax;
+    send_head(1, State::kSent);
+    view_.sequence = 1;
+    send_head(2, State::kSent);
+    EXPECT_EQ(last().release, 2);
+}
+
 TEST_F(Rollouts, KeepsTheLastHundredAndTheLaterVersionOfEach) {
     for (int release = 1; release <= 101; ++release) send_head(release, State::kInProgress);
     Changes earlier;
