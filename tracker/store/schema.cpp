@@ -122,9 +122,7 @@ CREATE TABLE report (
 -- json_patch() leaves out what is NULL.
 INSERT INTO report SELECT 'follower', channel, host, json_patch('{}', json_object(
     'host', host, 'name', name, 'place', place,
-    'labels', json(replace(replace('["' || replace(labels, ',', '","') || '"]', ',"@pinned"', ''),
-                           iif(labels = '', '""', '"@pinned"'), '')),
-    'pinned', json(iif(labels LIKE '%@pinned', 'true', 'false')),
+    'labels', json(iif(labels = '', '[]', '["' || replace(labels, ',', '","') || '"]')),
     'state', iif(state = 'replaced', 'waiting', state), 'hidden', json(iif(state = 'replaced', 'true', 'false')),
     'why', why, 'current', current, 'newest', newest, 'digest', digest, 'sequence', sequence,
     'percent', iif(state = 'fetching' AND report_interval > 0, permille / 10.0, NULL),

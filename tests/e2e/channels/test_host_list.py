@@ -188,9 +188,8 @@ class Reports(HostListCase):
     def test_a_database_of_version_10_keeps_every_field_of_its_hosts_and_its_watcher(self):
         self.tracker.stop()
         now, digest = int(time.time()), "ab" * 32
-        rows = [("a", "busy", "canary,big,@pinned", "fetching", 'a "slow" disk', 1, 2, 3, now - 9, now, "::1 srv", 300, 125, 1000, digest, now - 5),
+        rows = [("a", "busy", "canary,big", "fetching", 'a "slow" disk', 1, 2, 3, now - 9, now, "::1 srv", 300, 125, 1000, digest, now - 5),
                 ("b", "older", "", "healthy", "", 1, 1, 1, now, now, "", 0, 0, 0, "", 0),
-                ("c", "pinned", "@pinned", "healthy", "", 1, 1, 1, now, now, "", 300, 0, 0, "", 0),
                 ("d", "gone", "big", "replaced", "", 1, 1, 1, now, now, "", 300, 0, 0, "", 0),
                 ("publish --watch", "cam1", "", "replaced", "no space", 0, 0, 0, 0, now, "", 300, 0, 0, digest, 0)]
         with contextlib.closing(sqlite3.connect(self.folder / "db")) as database:
@@ -200,12 +199,12 @@ class Reports(HostListCase):
             database.executemany(f"INSERT INTO channel_host VALUES ('camera/latest'{', ?' * 16})", rows)
             database.commit()
         self.tracker.start()
-        busy, older, pinned = self.hosts()
-        expected = {"host": "a", "labels": ["canary", "big"], "pinned": True, "state": "fetching", "why": 'a "slow" disk', "current": 1, "newest": 2,
+        busy, older = self.hosts()
+        expected = {"host": "a", "labels": ["canary", "big"], "state": "fetching", "why": 'a "slow" disk', "current": 1, "newest": 2,
                     "sequence": 3, "since": now - 9, "seen_at": now, "interval": 300, "percent": 12.5, "bytes_per_second": 1000, "digest": digest,
                     "checked_at": now - 5}
         self.assertEqual({key: busy[key] for key in expected}, expected)
-        self.assertEqual([(host["labels"], host["state"]) for host in (older, pinned)], [([], "healthy"), ([], "pinned")])
+        self.assertEqual((older["labels"], older["state"]), ([], "healthy"))
         self.assertEqual(json.loads(self.call("GET", "?status")[1])["watcher"], {"name": "cam1", "state": "failing", "problem": "no space", "seen_at": now})
 
     def test_a_dead_host_without_a_channel_is_listed_after_a_restart(self):
