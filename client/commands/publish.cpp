@@ -15,6 +15,7 @@
 #include "common/posix/secret_file.hpp"
 #include "common/text/dump_json.hpp"
 #include "manifest/options/tree_options.hpp"
+#include "sources/release_store.hpp"
 
 namespace shoal::client {
 namespace {
@@ -65,6 +66,8 @@ void run_publish(const PublishCommand& options) {
         apply_tree_options(options.tree, release.create);
         std::optional<RemoteContent> listed;
         if (remote) listed = list_remote(std::move(remote), release.create, job);
+        if (listed)
+            release.create.source = sources::describe_store(location, options.remote.s3, listed->commit());
         release.seeding = seeding_options(options.common, options.seeding.seed_for);
         PublisherOptions signer = options.publisher;
         signer.fleet = options.common.fleet;
