@@ -116,6 +116,7 @@ add_library(shoal_session STATIC
   listen_settings.cpp
   peer_finder.cpp
   plugin_events.cpp
+  progress_reporter.cpp
   session_settings.cpp
   session_torrents.cpp
   sessions.cpp

@@ -30,6 +30,7 @@
 #include "client/session/membership/tracker_urls.hpp"
 #include "client/session/peer_finder.hpp"
 #include "client/session/plugin_events.hpp"
+#include "client/session/progress_reporter.hpp"
 #include "client/session/session_settings.hpp"
 #include "client/session/session_torrents.hpp"
 #include "client/session/sessions.hpp"
@@ -163,6 +164,7 @@ class TorrentSession final : public Swarm {
         poll_layers(events);
         sessions_.update_ip_filter();
         finder_.step(events);
+        reporter_.step();
         restore_priorities();
         for (Event& event : events) tracker_urls_.remove_key(event);
         if (StripeSessions* const stripes = sessions_.stripes())
@@ -375,6 +377,8 @@ class TorrentSession final : public Swarm {
                 return report_deletion(done->info_hashes, {});
             if (const auto* const failed = lt::alert_cast<lt::torrent_delete_failed_alert>(&alert))
                 return report_deletion(failed->info_hashes, failed->error);
+            if (const auto* const warning = lt::alert_cast<lt::tracker_warning_alert>(&alert))
+                return reporter_.on_warning(*warning);
             auto event = translate(alert, find, tracker_urls_);
             if (!event) return;
             if (auto* const changed = std::get_if<ActivityChanged>(&*event)) {
@@ -490,6 +494,7 @@ class TorrentSession final : public Swarm {
     TrackerUrls tracker_urls_{sessions_.members()};
     SessionTorrents torrents_;  ///< ends before the session
     PeerFinder finder_{sessions_, torrents_, profile_};
+    ProgressReporter reporter_{sessions_, torrents_, [this](TorrentId torrent) { return status(torrent); }};
 };
 
 }  // namespace

@@ -30,6 +30,22 @@ std::optional<Failure> AnnounceDesk::announce(const Caller& caller, const Parsed
     return std::nullopt;
 }
 
+std::expected<UnixSeconds, Failure> AnnounceDesk::report(const Caller& caller,
+                                                         const Parsed<ProgressReport>& parsed) {
+    const UnixSeconds now = now_();
+    const ProgressReport* const report = parsed.request();
+    // It changes only swarms in which an announce was admitted, so the allow list need not be asked.
+    const auto admitted = access_.admit(caller, nullptr, now * kMillisecondsASecond);
+    if (const auto* failure = std::get_if<Failure>(&admitted)) return std::unexpected(*failure);
+    if (report == nullptr) return std::unexpected(parsed.failure());
+    AnnounceRequest sender;
+    sender.peer_id = report->peer_id;
+    const auto interval =
+        swarms_.report(*report, access_.contact_of(sender, std::get<Source>(admitted)), now);
+    if (!interval) return std::unexpected(Failure{"announce first", 1});
+    return *interval;
+}
+
 std::optional<Failure> AnnounceDesk::scrape(const Caller& caller, const Parsed<ScrapeRequest>& parsed,
                                             std::vector<SwarmCounts>& counts) {
     const auto admitted = access_.admit(caller, nullptr, now_() * kMillisecondsASecond);

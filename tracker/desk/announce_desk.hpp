@@ -1,5 +1,6 @@
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <optional>
 #include <span>
@@ -45,6 +46,9 @@ class AnnounceDesk {
     /// @return why the announce is refused
     [[nodiscard]] std::optional<Failure> announce(const Caller& caller, const Parsed<AnnounceRequest>& parsed,
                                                   AnnounceAnswer& answer);
+    /// @return seconds until the sender's next report, or why this one is refused
+    [[nodiscard]] std::expected<UnixSeconds, Failure> report(const Caller& caller,
+                                                             const Parsed<ProgressReport>& parsed);
     /// @param counts  gets an entry for each info-hash, in their order; zeros for an unknown one. Undefined
     ///                after a refusal
     /// @return why the scrape is refused

@@ -43,6 +43,19 @@ struct AnnounceRequest {
 /// know yet what is left say numbers such as 2^64 - 1.
 constexpr std::uint64_t kMostLeft = std::uint64_t{1} << 53;
 
+/// What libtorrent and WebTorrent send as `left` before they have the metadata of a magnet link.
+constexpr std::uint64_t kLeftWithoutMetadata = 16384;
+
+/// What one of shoal's hosts sends between its announces, if an answer asked for it.
+struct ProgressReport {
+    std::vector<InfoHash> info_hashes;  ///< one; of a hybrid torrent two, v1 first
+    PeerId peer_id;
+    std::uint64_t left = 0;  ///< bytes; unlike in an announce, the blocks of unfinished pieces count
+    std::uint64_t rate = 0;  ///< bytes a second
+    std::uint64_t size = 0;  ///< bytes
+    std::string name;        ///< empty if it is not fit to be shown
+};
+
 struct ScrapeRequest {
     std::vector<InfoHash> info_hashes;
 };
@@ -102,6 +115,7 @@ struct AnnounceAnswer {
     std::optional<IpAddress> external_ip;  ///< BEP 24
     std::string_view tracker_id;           ///< empty: none. The client says it again, as `trackerid`
     std::string_view site;                 ///< for a host that has no zone but its subnet; empty: none
+    std::string_view request;              ///< for progress reports, instead of `site`; empty: none
 };
 
 inline void PeerContact::set(const IpAddress& address, std::uint16_t port) {

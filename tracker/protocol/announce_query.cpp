@@ -4,6 +4,7 @@
 #include <limits>
 #include <string>
 
+#include "common/text/printable.hpp"
 #include "common/text/text.hpp"
 #include "tracker/protocol/query.hpp"
 
@@ -159,6 +160,41 @@ std::variant<AnnounceRequest, Failure> parse_announce(std::string_view query) {
         if (const auto failure = builder.take(name, value)) return *failure;
     }
     return builder.finish();
+}
+
+std::variant<ProgressReport, Failure> parse_progress_report(std::string_view query) {
+    constexpr std::size_t kMaxNameBytes = 255;
+    ProgressReport report;
+    std::optional<PeerId> peer_id;
+    std::optional<std::uint64_t> left;
+    Query pairs(query);
+    std::string value;
+    for (std::string_view name, escaped; pairs.next(name, escaped);) {
+        if (!unescape(escaped, value)) return Failure{kBadEscape};
+        if (name == "info_hash") {
+            const auto info_hash = InfoHash::from_bytes(value);
+            if (!info_hash) return Failure{"info_hash is not 20 bytes long"};
+            report.info_hashes.push_back(*info_hash);
+        } else if (name == "peer_id") {
+            peer_id = PeerId::from_bytes(value);
+        } else if (name == "left") {
+            left = parse_left(value);
+        } else if (name == "rate") {
+            report.rate = parse_left(value).value_or(0);
+        } else if (name == "size") {
+            report.size = parse_left(value).value_or(0);
+        } else if (name == "name" && value.size() <= kMaxNameBytes && !value.contains('/') &&
+                   printable(value) == value) {
+            report.name = value;
+        }
+    }
+    const auto& hashes = report.info_hashes;
+    const bool names_a_torrent = hashes.size() == 1 || (hashes.size() == 2 && hashes[0] != hashes[1]);
+    if (!names_a_torrent || !peer_id || !left || report.size == 0 || *left > report.size)
+        return Failure{"a progress report needs info_hash, peer_id, left and size"};
+    report.peer_id = *peer_id;
+    report.left = *left;
+    return report;
 }
 
 std::variant<ScrapeRequest, Failure> parse_scrape(std::string_view query, std::size_t max_hashes) {

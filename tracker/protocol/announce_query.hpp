@@ -13,6 +13,8 @@ namespace shoal::tracker {
 /// parameter that it cannot read counts as absent.
 std::variant<AnnounceRequest, Failure> parse_announce(std::string_view query);
 
+std::variant<ProgressReport, Failure> parse_progress_report(std::string_view query);
+
 /// The first `max_hashes` of them.
 std::variant<ScrapeRequest, Failure> parse_scrape(std::string_view query, std::size_t max_hashes);
 

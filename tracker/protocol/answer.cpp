@@ -89,10 +89,19 @@ void write_announce(const AnnounceAnswer& answer, const AnnounceRequest& request
         out += "10:tracker id";
         add_string(out, answer.tracker_id);
     }
-    if (!answer.site.empty()) {
+    if (!answer.request.empty()) {
+        out += "15:warning message";
+        add_string(out, answer.request);
+    } else if (!answer.site.empty()) {
         out += "15:warning message";
         add_string(out, std::string(zone_tag::kSiteMessage).append(answer.site));
     }
+    out += 'e';
+}
+
+void write_report_interval(std::uint32_t interval, std::string& out) {
+    out = "d8:interval";
+    add_integer(out, interval);
     out += 'e';
 }
 

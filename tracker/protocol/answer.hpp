@@ -13,6 +13,9 @@ namespace shoal::tracker {
 
 void write_announce(const AnnounceAnswer& answer, const AnnounceRequest& request, std::string& out);
 
+/// The answer to a progress report. @param interval  seconds until the next one
+void write_report_interval(std::uint32_t interval, std::string& out);
+
 /// An entry for each info-hash asked for, sorted and once, as the dictionary needs it.
 void write_scrape(std::vector<std::pair<InfoHash, SwarmCounts>> entries, std::uint32_t min_request_interval,
                   std::string& out);

@@ -34,7 +34,7 @@ inline UnixSeconds lifetime_of_newcomer(const PeerId& id) {
     return prompt ? 0 : kSlowestClient + kDelay;
 }
 
-/// Bytes a second in two bytes: exact below 2,048, and to a part in 2,000 above.
+/// Bytes a second in two bytes: exact below 2,048, and to a part in 2,000 above. It is unknown by default.
 class CompactRate {
   public:
     CompactRate() = default;
@@ -43,7 +43,9 @@ class CompactRate {
         const auto digits = [&] { return (rate + (std::uint64_t{1} << shift_ >> 1)) >> shift_; };
         while (digits() > kMostDigits) ++shift_;
         digits_ = digits() & kMostDigits;
+        if (rate == 0) shift_ = 1;  // tells a measured 0 from an unknown rate
     }
+    [[nodiscard]] bool known() const { return digits_ != 0 || shift_ != 0; }
     [[nodiscard]] std::uint64_t value() const { return std::uint64_t{digits_} << shift_; }
 
   private:
@@ -82,7 +84,7 @@ struct Peer {
     PeerState state : 3 = PeerState::kFree;
     std::uint8_t stale : 1 = 0;   ///< has announced since the store was told, though nothing that is urgent
     std::uint32_t position = 0;   ///< in the swarm's list of its state; of a free place: the next free one
-    CompactRate rate;             ///< between the last two announces: down, or up for a seed
+    CompactRate rate;             ///< reported, or between the last two announces: down, or up for a seed
     std::uint16_t stuck_for = 0;  ///< seconds from when `left` last shrank to last_seen; 18 h at most
 
     void set_left(std::uint64_t bytes) { left = std::min(bytes, kMostLeft) & (2 * kMostLeft - 1); }

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "common/net/progress_request.hpp"
 #include "common/net/zone_tag.hpp"
 #include "tracker/model/release_name.hpp"
 #include "tracker/swarm/selection.hpp"
@@ -53,6 +54,16 @@ std::uint64_t address_key(std::uint64_t swarm_number, const PeerContact& contact
     return std::hash<IpAddress>{}(contact.address()) ^ swarm_number * 0x9e3779b97f4a7c15u;
 }
 
+/// Returns what one of shoal's hosts is asked to report. An answer has room for that or for the site, which
+/// a host needs before it dials, and which also asks for progress.
+std::string_view report_request(const AnnounceRequest& request, const Swarm& swarm, bool has_site) {
+    if (!request.peer_id.view().starts_with("-SH")) return {};
+    if (has_site && request.event == Event::kStarted) return {};
+    if (!swarm.registered && swarm.size == 0 && swarm.name != kRetiredReleaseName)
+        return progress_request::kDescription;
+    return !has_site && state_of(request) == PeerState::kLeecher ? progress_request::kProgress : "";
+}
+
 constexpr unsigned kRetryMinutes = 5;
 
 }  // namespace
@@ -61,7 +72,7 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
                                        UnixSeconds now, Random random, AnnounceAnswer& answer) {
     answer.peers.clear();
     answer.counts = {};
-    answer.site = {};
+    answer.site = answer.request = {};
     const auto* const known = find_and_prefetch(request.info_hash, contact);
     const bool is_known = known != nullptr;
     answer.interval = jittered(
@@ -96,10 +107,18 @@ std::optional<Failure> Shard::announce(const AnnounceRequest& request, const Pee
         if (const auto failure = check_caps(swarm_index, contact)) return failure;
         count_address(pool_[place], 1);
     }
-    update(place, request, contact, now, answer.interval);
+    if (request.left == kLeftWithoutMetadata && !pool_[place].left_known &&
+        swarm.torrent_size() != kLeftWithoutMetadata) {
+        AnnounceRequest without_left = request;
+        without_left.left.reset();
+        update(place, without_left, contact, now, answer.interval);
+    } else {
+        update(place, request, contact, now, answer.interval);
+    }
     answer.counts = swarm.counts();
     if (zone_tag::of_peer_id(request.peer_id.view()).starts_with(zone_tag::kSubnet))
         answer.site = context_.sites.name(pool_[place].site);
+    answer.request = report_request(request, swarm, !answer.site.empty());
     const std::uint32_t wanted = std::min(request.numwant.value_or(options_.numwant), options_.max_peers);
     if (wanted > 0) {
         Selection(pool_, swarm, options_.site_share)
@@ -149,6 +168,11 @@ UnixSeconds Shard::longest_interval(const PeerContact& contact) const {
 }
 
 void Shard::sweep(UnixSeconds now) {
+    std::erase_if(reported_until_, [&](const auto& report) {
+        if (report.second >= now) return false;
+        pool_[report.first].rate = {};
+        return true;
+    });
     for (const auto& swarm : swarms_) {
         if (!swarm) continue;
         swarm->stalled = 0;
@@ -249,7 +273,6 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
     Peer& peer = pool_[place];
     Swarm& swarm = *swarms_[peer.swarm];
     const PeerState state = state_of(request);
-    const std::uint64_t left = request.left.value_or(0);
     const UnixSeconds gap = now > peer.last_seen ? now - peer.last_seen : 0;
     bool changed = false;
     PeerContact reachable = peer.contact;
@@ -262,11 +285,6 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
         rename(place, reachable, key, now);
     }
     if (gap > 0) {
-        const bool seeding = state == PeerState::kSeed && peer.state == PeerState::kSeed;
-        const std::uint64_t down = peer.left > left && request.left ? peer.left - left : 0;
-        const std::uint64_t uploaded = std::min(request.uploaded, Peer::kMostUploaded);
-        const std::uint64_t up = uploaded > peer.uploaded ? uploaded - peer.uploaded : 0;
-        peer.rate = {seeding ? up : down, gap};
         const UnixSeconds phase = phase_of(peer.contact.peer_id);
         const auto begins = [&](UnixSeconds period) {
             return (now + phase) / period != (peer.last_seen + phase) / period;
@@ -276,10 +294,11 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
         peer.stale = 1;
     }
     const bool unheard = completed_unheard(peer, request);
-    estimate_size(peer, request);
-    peer.set_progress(request.left && left < peer.left, gap);
-    peer.set_left(left);
-    peer.left_known = request.left.has_value();
+    if (state == PeerState::kLeecher && reports(place)) {
+        peer.set_progress(false, gap);
+    } else {
+        update_progress(peer, request, gap);
+    }
     peer.set_uploaded(request.uploaded);
     peer.paused = request.event == Event::kPaused;
     if (unheard || (request.event == Event::kCompleted && state == PeerState::kSeed && !peer.completed)) {
@@ -296,6 +315,22 @@ void Shard::update(std::uint32_t place, const AnnounceRequest& request, const Pe
     const std::uint16_t site = context_.sites.size() == 0 ? 0 : context_.sites.of(peer.contact.address());
     if (peer.state != state || peer.site != site) move(place, state, site);
     if (changed) mark_peer_changed(place);
+}
+
+void Shard::update_progress(Peer& peer, const AnnounceRequest& request, UnixSeconds gap) {
+    const std::uint64_t left = request.left.value_or(0);
+    if (gap > 0) {
+        const bool seeding = state_of(request) == PeerState::kSeed && peer.state == PeerState::kSeed;
+        const std::uint64_t down = peer.left > left ? peer.left - left : 0;
+        const std::uint64_t uploaded = std::min(request.uploaded, Peer::kMostUploaded);
+        const std::uint64_t up = uploaded > peer.uploaded ? uploaded - peer.uploaded : 0;
+        const bool is_measured = seeding || (request.left && peer.left_known);
+        peer.rate = is_measured ? CompactRate(seeding ? up : down, gap) : CompactRate();
+    }
+    estimate_size(peer, request);
+    peer.set_progress(request.left && (left < peer.left || !peer.left_known), gap);
+    peer.set_left(left);
+    peer.left_known = request.left.has_value();
 }
 
 bool Shard::completed_unheard(const Peer& peer, const AnnounceRequest& request) const {
@@ -394,6 +429,7 @@ void Shard::move(std::uint32_t place, PeerState state, std::uint16_t site) {
         pool_[moved].position = peer.position;
         --swarm.totals[index_of(peer.state)];
     }
+    if (state != PeerState::kLeecher && reports(place)) reported_until_.erase(place);
     peer.state = state;
     peer.site = site;
     if (state != PeerState::kFree) {

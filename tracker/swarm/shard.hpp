@@ -45,9 +45,9 @@ struct CountedPeer {
     bool operator==(const CountedPeer&) const = default;
 };
 
-/// A part of the swarm table, and the lock of that part. It answers announces and expires peers. Three helper
+/// A part of the swarm table, and the lock of that part. It answers announces and expires peers. Four helper
 /// classes work on its state under the same lock: ShardViews reads it, ShardChanges exports and restores it,
-/// and ShardMerge applies what operators and other trackers say.
+/// ShardMerge applies what operators and other trackers say, and ShardProgress applies progress reports.
 class Shard {
   public:
     /// Removals that wait, at most, while the other trackers cannot be told. Of those that it drops the
@@ -85,6 +85,7 @@ class Shard {
   private:
     friend class ShardChanges;
     friend class ShardMerge;
+    friend class ShardProgress;
     friend class ShardViews;
 
     /// Finds the swarm, and asks for all that its announce reads, so that the waits for memory overlap.
@@ -127,8 +128,14 @@ class Shard {
     void count_address(const Peer& peer, int change);
     [[nodiscard]] bool stalled(const Peer& peer, UnixSeconds now) const {
         return peer.state == PeerState::kLeecher &&
-               peer.last_seen - peer.stuck_for + 2 * options_.interval < now;
+               std::max(peer.last_seen - peer.stuck_for, restored_at_) + 2 * options_.interval < now;
     }
+    /// Whether the peer's `left` and rate come from a recent progress report.
+    [[nodiscard]] bool reports(std::uint32_t place) const {
+        return !reported_until_.empty() && reported_until_.contains(place);
+    }
+    /// The part of update() that measures a peer's progress.
+    void update_progress(Peer& peer, const AnnounceRequest& request, UnixSeconds gap);
     /// Into the list of its state and site; out of the one it is in.
     void move(std::uint32_t place, PeerState state, std::uint16_t site);
     void remove(std::uint32_t place);
@@ -165,7 +172,10 @@ class Shard {
     /// Peers that this tracker counted and that are gone since: another one may still say that it counted
     /// them too. The latest ones.
     std::deque<CountedPeer> counted_and_gone_;
-    bool merging_ = false;  ///< what changes now comes from another tracker
+    /// By slot: until when the last progress report of a leecher is recent.
+    std::unordered_map<std::uint32_t, UnixSeconds> reported_until_;
+    UnixSeconds restored_at_ = 0;  ///< nobody counts as stalled for the time before it
+    bool merging_ = false;         ///< what changes now comes from another tracker
     std::unordered_map<std::uint64_t, std::uint32_t> addresses_;  ///< peers of each, while there is a cap
     std::unordered_map<std::uint64_t, std::uint32_t> by_number_;  ///< only while restoring
 };

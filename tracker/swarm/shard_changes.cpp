@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "tracker/model/release_name.hpp"
+
 namespace shoal::tracker {
 namespace {
 
@@ -122,7 +124,7 @@ void ShardChanges::restore(const SwarmRecord& record, std::uint64_t number) {
     swarm->registered = record.registered;
     swarm->name = record.name;
     swarm->hybrid = record.hybrid;
-    if (record.registered) {
+    if (record.registered || !shown_swarm_name(record.name).empty()) {
         swarm->size = record.size;
     } else {
         swarm->estimate.restore(record.size);
@@ -140,6 +142,7 @@ void ShardChanges::restore(const PeerRecord& record, std::uint64_t swarm_number,
                            UnixSeconds now) {
     const auto known = shard_.by_number_.find(swarm_number);
     if (known == shard_.by_number_.end()) return;
+    shard_.restored_at_ = now;
     shard_.pool_.take_at(place);
     shard_.context_.peer_count.fetch_add(1);
     Peer& peer = shard_.pool_[place];
@@ -168,7 +171,7 @@ void ShardChanges::restore(const PeerRecord& record, std::uint64_t swarm_number,
     Swarm& swarm = *shard_.swarms_[peer.swarm];
     swarm.note_expiry(peer.expires);
     // What it has left by now is less than the size, which the earlier run may have known.
-    peer.claims = peer.left_known && !peer.paused && swarm.estimate.bytes() == 0;
+    peer.claims = peer.left_known && !peer.paused && swarm.torrent_size() == 0;
     if (peer.claims != 0) swarm.estimate.add(peer.left);
     shard_.move(place, state, shard_.context_.sites.of(record.contact.address()));
     peer.changed = 0;

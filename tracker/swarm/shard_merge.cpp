@@ -45,6 +45,16 @@ void take_counts(Swarm& swarm, const SwarmRecord& record, std::optional<std::uin
     swarm.add_up_completed();
 }
 
+/// What another tracker knows of an unregistered torrent from progress reports.
+void take_description(Swarm& swarm, const SwarmRecord& record) {
+    if (swarm.registered || record.registered || record.size == 0 || is_release_name(swarm.name) ||
+        is_release_name(record.name))
+        return;
+    swarm.name = record.name;
+    swarm.size = record.size;
+    swarm.hybrid = record.hybrid;
+}
+
 PeerState state_of(const PeerRecord& record) {
     if (record.left_known && record.left == 0) return PeerState::kSeed;
     return record.paused ? PeerState::kPartialSeed : PeerState::kLeecher;
@@ -84,12 +94,16 @@ std::optional<bool> ShardMerge::merge(const SwarmRecord& record, std::optional<s
     swarm.created = std::min(swarm.created, record.created);
     take_counts(swarm, record, from, shard_.options_.tracker);
     shard_.mark_swarm_changed(index);
-    if (!outdoes(record, swarm)) return std::nullopt;
+    if (!outdoes(record, swarm)) {
+        take_description(swarm, record);
+        return std::nullopt;
+    }
     swarm.registered_at = record.registered_at;
     swarm.registered = record.registered;
     swarm.name = record.registered || record.name == kRetiredReleaseName ? record.name : std::string();
     swarm.size = record.registered ? record.size : 0;
     swarm.hybrid = record.registered ? record.hybrid : std::vector<InfoHash>();
+    take_description(swarm, record);
     return swarm.registered;
 }
 
@@ -142,7 +156,7 @@ void ShardMerge::merge(const PeerRecord& record, UnixSeconds now, bool kept) {
         const std::uint64_t uploaded = std::min(record.uploaded, Peer::kMostUploaded);
         const std::uint64_t up = uploaded > peer.uploaded ? uploaded - peer.uploaded : 0;
         const UnixSeconds gap = last_seen - peer.last_seen;
-        peer.rate = {seeding ? up : down, gap};
+        if (!shard_.reports(place)) peer.rate = {seeding ? up : down, gap};
         peer.set_progress(down > 0, gap);
     }
     if (peer.claims != 0 && peer.left_known && record.left != peer.left) {

@@ -155,7 +155,10 @@ ProgressView ShardViews::progress(const Swarm& swarm, UnixSeconds now, std::size
                 const bool leecher = state == PeerState::kLeecher;
                 part.add_peer(peer.left_known != 0, peer.left, static_cast<double>(peer.rate.value()),
                               leecher, leecher && shard_.stalled(peer, now));
-                if (leecher) behind.push_back({0, order_of(peer, now), list[i].place});
+                if (!leecher) continue;
+                behind.push_back({0, order_of(peer, now), list[i].place});
+                if (!peer.rate.known()) ++out.unmeasured;
+                out.age = std::max(out.age, now - std::min(now, peer.last_seen));
             }
         }
         part.scale_to(lists[index_of(PeerState::kLeecher)].size() +
@@ -204,6 +207,7 @@ PeerView ShardViews::view(const Peer& peer, const Swarm& swarm, UnixSeconds now)
     out.left = possible ? peer.left : 0;
     out.uploaded = peer.uploaded;
     out.rate = static_cast<double>(peer.rate.value());
+    out.rate_known = peer.rate.known();
     out.first_seen = peer.first_seen;
     out.last_seen = peer.last_seen;
     out.left_known = possible;

@@ -7,8 +7,6 @@
 namespace shoal::tracker {
 namespace {
 
-// What libtorrent and webtorrent say before they have the metadata of a magnet link.
-constexpr std::uint64_t kNoMetadata = 16384;
 // Hosts that resume have less left than the size, but hardly ever all of them less than an eighth.
 constexpr std::uint64_t kOutlier = 8;
 
@@ -20,7 +18,7 @@ SizeEstimate::Claims::iterator SizeEstimate::find(std::uint64_t left) {
 }
 
 void SizeEstimate::add(std::uint64_t left) {
-    if (left == 0 || left == kNoMetadata) return;
+    if (left == 0 || left == kLeftWithoutMetadata) return;
     if (const auto same = find(left); same != claims_.end()) {
         ++same->peers;
     } else {

@@ -63,10 +63,11 @@ struct Swarm {
     bool unshared = false;  ///< waits in the shard's list of what other trackers do not know yet
     bool registered = false;
     UnixSeconds registered_at = 0;
+    // From the registration, or else from the progress reports of its peers.
     std::string name;
-    std::uint64_t size = 0;        ///< while it is registered
+    std::uint64_t size = 0;        ///< 0: there is neither
     std::vector<InfoHash> hybrid;  ///< as in SwarmRecord
-    SizeEstimate estimate;         ///< while it is not
+    SizeEstimate estimate;         ///< while there is no `size`
 
     /// From its beginning to the end of the lists of live peers.
     [[nodiscard]] Memory memory_of_an_announce() const {
@@ -82,7 +83,9 @@ struct Swarm {
         return count(PeerState::kLeecher) + count(PeerState::kPartialSeed) + count(PeerState::kSeed);
     }
     /// Bytes; 0: not known.
-    [[nodiscard]] std::uint64_t torrent_size() const { return registered ? size : estimate.bytes(); }
+    [[nodiscard]] std::uint64_t torrent_size() const {
+        return registered || size != 0 ? size : estimate.bytes();
+    }
     [[nodiscard]] bool empty() const {
         return live() + count(PeerState::kLost) + count(PeerState::kReplaced) == 0;
     }

@@ -8,6 +8,7 @@
 #include "tracker/swarm/shard.hpp"
 #include "tracker/swarm/shard_changes.hpp"
 #include "tracker/swarm/shard_merge.hpp"
+#include "tracker/swarm/shard_progress.hpp"
 #include "tracker/swarm/shard_views.hpp"
 
 namespace shoal::tracker {
@@ -54,6 +55,16 @@ struct SwarmTable::Impl {
         }
     }
 
+    /// Reserves the first free turn for a progress report, and returns the seconds until then.
+    UnixSeconds reserve_report(UnixSeconds now) {
+        constexpr UnixSeconds kMinInterval = 2;
+        const UnixSeconds max_interval = std::max(kMinInterval, context.options.interval);
+        const Lock lock(report_mutex);
+        next_report = std::clamp(next_report + 1, (now + kMinInterval) * kReportsPerSecond,
+                                 (now + max_interval) * kReportsPerSecond);
+        return static_cast<UnixSeconds>(next_report / kReportsPerSecond) - now;
+    }
+
     class Unshared final : public ChangeSource {
       public:
         explicit Unshared(Impl& impl) : impl_(impl) {}
@@ -75,6 +86,8 @@ struct SwarmTable::Impl {
     std::array<Shard, kShards> shards;
     std::size_t next_to_sweep = 0;
     UnixSeconds refreshed_at = 0;
+    Mutex report_mutex;
+    std::uint64_t next_report SHOAL_GUARDED_BY(report_mutex) = 0;  ///< in turns since 1970
     Unshared unshared{*this};
 };
 
@@ -90,6 +103,18 @@ std::optional<Failure> SwarmTable::announce(const AnnounceRequest& request, cons
     const Random random(impl_->random());
     const Lock lock(shard.mutex);
     return shard.announce(request, contact, now, random, answer);
+}
+
+std::optional<UnixSeconds> SwarmTable::report(const ProgressReport& report, const PeerContact& contact,
+                                              UnixSeconds now) {
+    const UnixSeconds interval = impl_->reserve_report(now);
+    bool is_peer = false;
+    for (const InfoHash& info_hash : report.info_hashes) {
+        Shard& shard = impl_->shard(info_hash);
+        const Lock lock(shard.mutex);
+        if (ShardProgress(shard).take(info_hash, report, contact, now, interval)) is_peer = true;
+    }
+    return is_peer ? std::optional(interval) : std::nullopt;
 }
 
 void SwarmTable::prefetch(std::span<const ExpectedAnnounce> announces) const {

@@ -69,6 +69,12 @@ class SwarmTable final : public ChangeSource {
     /// @return why it was refused: a cap was reached
     std::optional<Failure> announce(const AnnounceRequest& request, const PeerContact& contact,
                                     UnixSeconds now, AnnounceAnswer& answer);
+    /// Applies a progress report to the sender's swarms. The intervals grow with the number of senders, so
+    /// that all together send about kReportsPerSecond, but none is longer than the announces' interval.
+    /// @return seconds until its next report; nothing if the sender is no peer of that torrent
+    std::optional<UnixSeconds> report(const ProgressReport& report, const PeerContact& contact,
+                                      UnixSeconds now);
+    static constexpr std::uint64_t kReportsPerSecond = 250;
     /// Brings what these announces will read into the processor's cache. Together they wait for memory hardly
     /// longer than one of them would. It changes nothing.
     void prefetch(std::span<const ExpectedAnnounce> announces) const;

@@ -17,9 +17,10 @@ struct PeerView {
     std::string site;  ///< empty: none
     std::uint64_t left = 0;
     std::uint64_t uploaded = 0;
-    double rate = 0;  ///< bytes a second between the last two announces: down, or up for a seed
+    double rate = 0;  ///< bytes a second, as in Peer: down, or up for a seed
     UnixSeconds first_seen = 0;
     UnixSeconds last_seen = 0;
+    bool rate_known = false;
     bool left_known = false;
     bool seed = false;
     bool partial_seed = false;
@@ -54,8 +55,10 @@ struct ProgressView {
     double rate = 0;  ///< bytes a second that the leechers receive together
     /// Until 99 % of the leechers that receive something are done, at the rate of each.
     std::optional<std::uint64_t> seconds_left;
-    std::uint32_t stalled = 0;    ///< leechers
-    std::vector<SitePart> sites;  ///< only those with peers; none where the tracker knows no sites
+    std::uint32_t stalled = 0;     ///< leechers
+    std::uint32_t unmeasured = 0;  ///< leechers whose rate is unknown
+    UnixSeconds age = 0;           ///< seconds, of the oldest figure of a leecher
+    std::vector<SitePart> sites;   ///< only those with peers; none where the tracker knows no sites
     // At most as many as were asked for.
     std::vector<PeerView> behind;  ///< leechers: the stalled ones, then who has least
     std::vector<PeerView> lost;    ///< who was heard of last comes first
@@ -69,7 +72,7 @@ struct SwarmView {
     UnixSeconds created = 0;
     UnixSeconds last_active = 0;
     bool registered = false;
-    std::string name;                      ///< empty: not registered
+    std::string name;                      ///< empty: not registered or reported
     std::uint64_t size = 0;                ///< bytes; where it is not registered what most peers say, or 0
     std::vector<InfoHash> hybrid;          ///< as in SwarmRecord
     std::optional<ProgressView> progress;  ///< where it was asked for
@@ -80,7 +83,7 @@ struct SwarmView {
 /// What decides about a swarm's place in a list. It refers to the table: good while it is shown only.
 struct SwarmGlance {
     const InfoHash& info_hash;
-    std::string_view name;  ///< empty: not registered
+    std::string_view name;  ///< as in SwarmView
     const std::vector<InfoHash>& hybrid;
     SwarmCounts counts;
     std::uint32_t lost = 0;

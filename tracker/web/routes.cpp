@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/net/progress_request.hpp"
 #include "tracker/desk/announce_desk.hpp"
 #include "tracker/protocol/announce_query.hpp"
 #include "tracker/protocol/answer.hpp"
@@ -102,6 +103,12 @@ void Routes::handle(const http::Request& request, http::Response& response) {
     forwarded_for.clear();
     request.header_lines("X-Forwarded-For", forwarded_for);
     const Caller caller{request.remote.address, forwarded_for, path.key};
+    if (path.what == TrackerPath::What::kAnnounce &&
+        request.query.ends_with(progress_request::kQuerySuffix)) {
+        const auto interval = desk_.report(caller, parse_progress_report(request.query));
+        return interval ? write_report_interval(*interval, response.body)
+                        : write_failure(interval.error(), response.body);
+    }
     const auto failure = path.what == TrackerPath::What::kAnnounce
                              ? announce(caller, request.query, response.body)
                              : scrape(caller, request.query, response.body);

@@ -1,5 +1,8 @@
 #include "tracker/web/status_json.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -67,6 +70,7 @@ Json peer_object(const PeerView& peer, std::uint64_t size, UnixSeconds now) {
     out["percent"] = done ? Json(percent(*done)) : Json(nullptr);
     out["left"] = peer.left_known ? Json(peer.left) : Json(nullptr);
     out["bytes_per_second"] = static_cast<std::uint64_t>(peer.rate);
+    out["rate_known"] = peer.rate_known;
     out["site"] = peer.site.empty() ? Json(nullptr) : Json(peer.site);
     out["stalled"] = peer.stalled;
     out["seconds_left"] =
@@ -107,6 +111,15 @@ Json peers_array(const std::vector<PeerView>& peers, std::uint64_t size, UnixSec
     return out;
 }
 
+/// A missing seed alone is none: a swarm has no seed while its origin still fetches the content.
+std::string problem_of(const SwarmView& swarm, const ProgressView& progress) {
+    std::vector<std::string> parts;
+    if (swarm.lost > 0) parts.push_back(fmt::format("{} lost", swarm.lost));
+    if (progress.stalled > 0) parts.push_back(fmt::format("{} stalled", progress.stalled));
+    if (!parts.empty() && swarm.counts.complete == 0) parts.emplace_back("no seed");
+    return fmt::format("{}", fmt::join(parts, ", "));
+}
+
 Json swarm_object(const SwarmView& swarm) {
     Json out;
     out["info_hash"] = swarm.info_hash.hex();
@@ -114,7 +127,7 @@ Json swarm_object(const SwarmView& swarm) {
     for (const InfoHash& one : swarm.hybrid.empty() ? std::vector{swarm.info_hash} : swarm.hybrid)
         out["info_hashes"].push_back(one.hex());
     out["registered"] = swarm.registered;
-    out["name"] = swarm.registered ? Json(swarm.name) : Json(nullptr);
+    out["name"] = text_or_null(swarm.name);
     out["size"] = swarm.size == 0 ? Json(nullptr) : Json(swarm.size);
     out["seeds"] = swarm.counts.complete;
     out["leechers"] = swarm.counts.incomplete;
@@ -127,6 +140,9 @@ Json swarm_object(const SwarmView& swarm) {
         out["bytes_per_second"] = static_cast<std::uint64_t>(progress.rate);
         out["seconds_left"] = progress.seconds_left ? Json(*progress.seconds_left) : Json(nullptr);
         out["stalled"] = progress.stalled;
+        out["problem"] = text_or_null(problem_of(swarm, progress));
+        out["unknown_rates"] = progress.unmeasured;
+        out["age"] = progress.age;
         out["percent"] = progress_object(swarm);
         out["sites"] = sites_array(progress);
     }

@@ -11,4 +11,9 @@ void change_announced_id(const lt::torrent_handle& torrent, std::size_t offset, 
         std::ranges::copy(bytes, native->m_peer_id.data() + offset);
 }
 
+std::string announced_id(const lt::torrent_handle& torrent) {
+    const auto native = torrent.native_handle();
+    return native ? native->m_peer_id.to_string() : std::string();
+}
+
 }  // namespace shoal::client::internals

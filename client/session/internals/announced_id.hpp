@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <libtorrent/torrent_handle.hpp>
+#include <string>
 #include <string_view>
 
 namespace shoal::client::internals {
@@ -10,5 +11,8 @@ namespace shoal::client::internals {
 /// stay random. For the network thread, before the first announce.
 void change_announced_id(const libtorrent::torrent_handle& torrent, std::size_t offset,
                          std::string_view bytes);
+
+/// That peer id. For the network thread.
+std::string announced_id(const libtorrent::torrent_handle& torrent);
 
 }  // namespace shoal::client::internals

@@ -209,5 +209,88 @@ TEST_F(SwarmTableTest, TellsHowFarEachSiteIs) {
     EXPECT_EQ(sited.peers(hash('a'), now, query).total, 1u);
 }
 
+TEST_F(SwarmTableTest, TakesThePlaceholderOfAMagnetLinkForUnknown) {
+    table.register_torrent({hash('a')}, "model", 60'000'000, now);
+    announce(1, kLeftWithoutMetadata, Event::kStarted);
+    EXPECT_FALSE(table.peers(hash('a'), now, {.site = {}, .most = 1}).peers.at(0).left_known);
+    now += 30;
+    announce(1, 50'000'000);
+    EXPECT_EQ(table.swarm(hash('a'), now)->progress->unmeasured, 1u);
+    now += 30;
+    announce(1, kLeftWithoutMetadata);
+    EXPECT_GT(table.swarm(hash('a'), now)->progress->shares->mean, 0.999) << "now it is the last block";
+}
+
+class ProgressReportTest : public SwarmTableTest {
+  protected:
+    std::optional<UnixSeconds> report(std::uint32_t host, std::uint64_t left, std::uint64_t rate) {
+        return table.report({{hash('a')}, contact(host).peer_id, left, rate, 1000, "model"}, contact(host),
+                            now);
+    }
+    ProgressView progress() { return *table.swarm(hash('a'), now)->progress; }
+};
+
+TEST_F(ProgressReportTest, CountsInsteadOfAnnouncesWhileItIsRecent) {
+    announce(1, 1000, Event::kStarted);
+    EXPECT_EQ(report(1, 750, 40), 2u);
+    ++now;
+    announce(1, 1000);
+    EXPECT_EQ(progress().shares->mean, 0.25) << "an announce lacks the unfinished pieces";
+    EXPECT_EQ(progress().rate, 40);
+    now += 10;
+    sweep();
+    EXPECT_EQ(progress().unmeasured, 1u);
+    EXPECT_EQ(progress().age, 10u);
+    announce(1, 500);
+    EXPECT_EQ(progress().shares->mean, 0.5);
+}
+
+TEST_F(ProgressReportTest, AddsNoPeerAndCompletesNone) {
+    EXPECT_FALSE(report(1, 750, 40));
+    EXPECT_FALSE(table.swarm(hash('a'), now));
+    announce(1, 1000, Event::kStarted);
+    EXPECT_FALSE(report(2, 750, 40));
+    report(1, 0, 40);
+    EXPECT_LT(progress().shares->mean, 1);
+    announce(1, 0, Event::kCompleted);
+    report(1, 10, 40);
+    EXPECT_EQ(progress().shares->mean, 1) << "a late report";
+}
+
+TEST_F(ProgressReportTest, KeepsTheRegisteredName) {
+    table.register_torrent({hash('a')}, "registered", 2000, now);
+    announce(1, 1000);
+    report(1, 750, 40);
+    EXPECT_EQ(table.swarm(hash('a'), now)->name, "registered");
+}
+
+TEST_F(ProgressReportTest, SurvivesARestartWithoutAStall) {
+    announce(1, 1000, Event::kStarted);
+    now += 20;
+    report(1, 750, 40);
+    now += 65;
+    const SwarmView restored = *after_restart()->swarm(hash('a'), now);
+    EXPECT_EQ(restored.name, "model");
+    EXPECT_EQ(restored.progress->shares->mean, 0.25);
+    EXPECT_EQ(restored.progress->stalled, 0u);
+    EXPECT_EQ(restored.progress->unmeasured, 1u);
+    EXPECT_EQ(restored.progress->age, 65u);
+}
+
+TEST_F(ProgressReportTest, SpreadsAThousandHostsOverTheBudget) {
+    std::vector<UnixSeconds> due(1000, now);
+    for (std::uint32_t host = 0; host < due.size(); ++host) announce(host, 1000, Event::kStarted);
+    for (int second = 0; second < 20; ++second, ++now) {
+        std::uint64_t reports = 0;
+        for (std::uint32_t host = 0; host < due.size(); ++host) {
+            if (due[host] > now) continue;
+            due[host] = now + report(host, 750, 40).value();
+            EXPECT_LE(due[host] - now, 5u);
+            ++reports;
+        }
+        EXPECT_LE(reports, second == 0 ? due.size() : SwarmTable::kReportsPerSecond);
+    }
+}
+
 }  // namespace
 }  // namespace shoal::tracker
