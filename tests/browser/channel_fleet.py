@@ -39,13 +39,21 @@ class ChannelFleet:
                 "newest": newest, "sequence": sequence, "interval": 300, **figures}
         assert self.tracker.request("/api/v1/channels/camera/latest?host", "PUT", json.dumps(body), {"Content-Type": "application/json"}).status == 200
 
+    def machine(self, number, zone, **fields):
+        body = {"host": f"{number:016x}", "name": f"node{number:03}", "zone": zone, "version": "0.7.0", **fields}
+        assert self.tracker.request("/api/v1/hosts", "POST", json.dumps(body)).status == 200
+
+    def add_channels(self, names):
+        for name in names:
+            self.shoal("channel", "create", name, "--root", "root.key", "--publisher", "camera.pub", "--tracker", f"{self.tracker.url}/announce")
+            self.shoal("channel", "register", name, "--admin-token-file", "token")
+
     def download(self, hosts=1000, with_faults=False):
         """A release is on its way to four zones. The faults are a host that has failed and one that is slow."""
         self.publish(500 << 20, "--note", "new lens")
         for number in range(hosts):
             zone = 4 * number // hosts
-            machine = {"host": f"{number:016x}", "name": f"node{number:03}", "zone": f"hall-{zone + 1}"}
-            assert self.tracker.request("/api/v1/hosts", "POST", json.dumps(machine)).status == 200
+            self.machine(number, f"hall-{zone + 1}")
             percent = 88 - 12 * zone + number * number % 23
             if percent >= 100:
                 self.report(number, "healthy", 1, 1, 1)

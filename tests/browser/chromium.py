@@ -49,6 +49,7 @@ class Chromium:
         self._buffer = b""
         self._number = 0
         self._session = None
+        self._passwords = []
         self.events = collections.deque()
         target = self.call("Target.createTarget", url="about:blank")["targetId"]
         self._session = self.call("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
@@ -67,23 +68,51 @@ class Chromium:
         os.close(self._out)
         shutil.rmtree(self._profile, ignore_errors=True)
 
-    def call(self, method, **parameters):
-        """The result of one command; what happens meanwhile goes to `events`."""
+    def _send(self, method, **parameters):
         self._number += 1
         message = {"id": self._number, "method": method, "params": parameters}
         if self._session:
             message["sessionId"] = self._session
         os.write(self._out, json.dumps(message).encode() + b"\0")
+        return self._number
+
+    def call(self, method, **parameters):
+        """The result of one command; what happens meanwhile goes to `events`."""
+        number = self._send(method, **parameters)
         end = time.monotonic() + PATIENCE
         while True:
             answer = self._receive(end)
             if answer is None:
                 raise AssertionError(f"chromium does not answer {method}")
-            if answer.get("id") == self._number:
+            if answer.get("id") == number:
                 if "error" in answer:
                     raise AssertionError(f"{method}: {answer['error']['message']}")
                 return answer["result"]
             self.events.append(answer)
+            self._answer_paused(answer)
+
+    def answer_dialogs(self, *passwords):
+        """From now on the browser's password dialogs get these passwords in turn, and are then cancelled."""
+        self._passwords = list(passwords)
+        self.call("Fetch.enable", handleAuthRequests=True)
+
+    def _answer_paused(self, event):
+        request = event.get("params", {}).get("requestId")
+        if event.get("method") == "Fetch.requestPaused":
+            self._send("Fetch.continueRequest", requestId=request)
+        elif event.get("method") == "Fetch.authRequired":
+            response = {"response": "CancelAuth"}
+            if self._passwords:
+                response = {"response": "ProvideCredentials", "username": "me", "password": self._passwords.pop(0)}
+            self._send("Fetch.continueWithAuth", requestId=request, authChallengeResponse=response)
+
+    def press(self, *keys):
+        """Presses named keys, such as Tab, or single characters."""
+        codes = {"Tab": 9, "Enter": 13, "End": 35, "ArrowLeft": 37, "ArrowRight": 39, "ArrowDown": 40}
+        for key in keys:
+            text = {"Enter": "\r"}.get(key, key if len(key) == 1 else "")
+            self.call("Input.dispatchKeyEvent", type="keyDown", key=key, text=text, windowsVirtualKeyCode=codes.get(key, 0))
+            self.call("Input.dispatchKeyEvent", type="keyUp", key=key)
 
     def _receive(self, end):
         while b"\0" not in self._buffer:
@@ -96,11 +125,16 @@ class Chromium:
         message, self._buffer = self._buffer.split(b"\0", 1)
         return json.loads(message)
 
-    def open(self, url, width, height, scheme):
-        """A page in a window of that size; `scheme` is what the user prefers, dark or light."""
+    def emulate(self, width, height, scheme):
+        """A window of that size; `scheme` is what the user prefers, dark or light."""
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=width < 600)
         self.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme},
                                                           {"name": "prefers-reduced-motion", "value": "reduce"}])
+
+    def open(self, url, width, height, scheme):
+        self.emulate(width, height, scheme)
+        self.call("Emulation.setFocusEmulationEnabled", enabled=True)
+        self.call("Page.navigate", url="about:blank")  # or a URL that differs only in its fragment would not load
         self.call("Page.navigate", url=url)
 
     def evaluate(self, expression):

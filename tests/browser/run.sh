@@ -15,4 +15,4 @@ if ! [ -x "$SHOAL_BIN/shoal-tracker" ] || ! [ -x "$SHOAL_BIN/shoal" ]; then
     echo "$0: the programs are not built: cmake --preset release && cmake --build --preset release --target shoal-tracker shoal" >&2
     exit 1
 fi
-exec python3 -m unittest -v test_page "$@"
+exec ../support/isolated.sh python3 -m unittest discover -v "$@"

@@ -1,6 +1,12 @@
 # The page travels inside the program.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/page.html")
-file(READ page.html SHOAL_PAGE_HTML)
+file(GLOB page_paths CONFIGURE_DEPENDS page/*.html page/*.css page/*.js)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page_paths})
+set(page_files "")
+foreach(path IN LISTS page_paths)
+  cmake_path(GET path FILENAME name)
+  file(READ "${path}" content)
+  string(APPEND page_files "PageFile{\"${name}\", R\"PAGE(${content})PAGE\"},\n")
+endforeach()
 configure_file(page.cpp.in page.cpp @ONLY)
 
 add_library(shoal_tracker_web STATIC
@@ -29,3 +35,5 @@ target_link_libraries(shoal_tracker_web
   PUBLIC shoal_fleet shoal_http shoal_metrics shoal_tracker_channels shoal_tracker_swarm
   PRIVATE shoal_manifest shoal_tracker_access shoal_tracker_desk shoal_tracker_protocol shoal_warnings
     nlohmann_json::nlohmann_json)
+# A change of the page then compiles only this file.
+set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/page.cpp" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

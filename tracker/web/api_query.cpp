@@ -77,6 +77,7 @@ std::variant<TorrentQuery, std::string> parse_torrent_query(std::string_view tex
         walk(text, [&](std::string_view name, const std::string& value) -> std::string_view {
             if (name == "registered")
                 return assign(query.filter.registered, yes_or_no(value)) ? "" : kBoolean;
+            if (name == "release") return assign(query.filter.release, yes_or_no(value)) ? "" : kBoolean;
             if (name == "once") return assign(query.filter.once, yes_or_no(value)) ? "" : kBoolean;
             if (name == "details") return assign(query.details, yes_or_no(value)) ? "" : kBoolean;
             if (name == "offset") return assign(query.offset, number(value, SIZE_MAX)) ? "" : kOffset;

@@ -1,10 +1,16 @@
 #pragma once
 
+#include <span>
 #include <string_view>
 
 namespace shoal::tracker {
 
-/// The page at /: page.html, one file without a request to anywhere else.
-std::string_view page_html();
+struct PageFile {
+    std::string_view name;
+    std::string_view content;
+};
+
+/// The files of the status page, from the directory page/.
+std::span<const PageFile> page_files();
 
 }  // namespace shoal::tracker

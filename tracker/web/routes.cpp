@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string_view>
 #include <utility>
@@ -39,13 +40,29 @@ void not_found(http::Response& response) {
     response.body = "not found; a tracker's paths are /announce and /scrape\n";
 }
 
-void write_page(http::Response& response) {
-    response.content_type = "text/html; charset=utf-8";
+/// Null if the page has no file at that path.
+const PageFile* find_page_file(std::string_view path) {
+    constexpr std::string_view kDirectory = "/page/";
+    const bool is_part = path.starts_with(kDirectory) && !path.ends_with(".html");
+    if (path != "/" && !is_part) return nullptr;
+    const auto files = page_files();
+    const auto file =
+        std::ranges::find(files, is_part ? path.substr(kDirectory.size()) : "index.html", &PageFile::name);
+    return file == files.end() ? nullptr : &*file;
+}
+
+void write_page_file(const PageFile& file, http::Response& response) {
+    response.content_type = file.name.ends_with(".js")    ? "text/javascript; charset=utf-8"
+                            : file.name.ends_with(".css") ? "text/css; charset=utf-8"
+                                                          : "text/html; charset=utf-8";
     response.headers.emplace_back(
         "Content-Security-Policy",
-        "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
-        "connect-src 'self'; img-src data:; base-uri 'none'; frame-ancestors 'none'");
-    response.body = page_html();
+        "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:; "
+        "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'");
+    response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+    // The files of two versions must not be mixed after an upgrade.
+    response.headers.emplace_back("Cache-Control", "no-cache");
+    response.body = file.content;
 }
 
 void write_metrics(const Api& api, http::Response& response) {
@@ -68,14 +85,15 @@ void write_health(const Vitals& vitals, http::Response& response) {
 void answer_status(Api& api, const http::Request& request, http::Response& response) {
     const std::string_view path = request.path;
     if (Api::owns(path)) return api.handle(request, response);
-    if (path != "/" && path != "/healthz" && path != "/livez" && path != "/metrics")
+    const PageFile* const file = find_page_file(path);
+    if (file == nullptr && path != "/healthz" && path != "/livez" && path != "/metrics")
         return not_found(response);
     if (!reads(request)) {
         response.status = 405;
         response.headers.emplace_back("Allow", "GET, HEAD");
         response.body = "only GET and HEAD are allowed\n";
-    } else if (path == "/") {
-        write_page(response);
+    } else if (file != nullptr) {
+        write_page_file(*file, response);
     } else if (path == "/livez") {
         response.body = "ok\n";
     } else if (path == "/healthz") {

@@ -25,6 +25,7 @@ bool contains(std::string_view name, std::string_view text) {
 
 bool fits(const SwarmGlance& swarm, const TorrentFilter& filter) {
     if (filter.registered && *filter.registered != swarm.registered) return false;
+    if (filter.release && *filter.release != swarm.release) return false;
     return filter.text.empty() || contains(swarm.name, filter.text) ||
            swarm.info_hash.hex().starts_with(filter.text.substr(0, 2 * InfoHash::kSize));
 }

@@ -25,6 +25,7 @@ struct TorrentFilter {
     /// A hybrid torrent, which has two swarms, is listed once: as that of its v1 info-hash, unless only the
     /// other one has hosts.
     bool once = false;
+    std::optional<bool> release{};  ///< as in SwarmGlance
 };
 
 /// The swarms that fit a filter. Registered ones always come before others. Only what is asked for is put in

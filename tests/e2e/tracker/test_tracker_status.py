@@ -307,10 +307,18 @@ class Status(ProgramTest):
         status, head, body = self.tracker.get("/")
         self.assertEqual(status, 200)
         self.assertIn("default-src 'none'", head)
+        self.assertNotIn("unsafe", head)
         page = body.decode()
-        self.assertEqual(re.findall(r"""(?:src|href)=["'](?!data:|/|#)[^"']*""", page), [])
-        self.assertNotIn("://", page)
         self.assertTrue(page.rstrip().endswith("</html>"))
+        parts = re.findall(r"""(?:src|href)=["'](?!data:|#)([^"']*)""", page)
+        self.assertEqual(parts, ["page/style.css", "page/main.js"])
+        for part in parts:
+            status, _, body = self.tracker.get("/" + part)
+            self.assertEqual(status, 200, part)
+            self.assertNotIn(b"://", body)
+            parts += {f"page/{name}" for name in re.findall(r'from "\./(.*)"', body.decode())} - set(parts)
+        self.assertIn("page/dom.js", parts)
+        self.assertEqual(self.tracker.get("/page/none.js")[0], 404)
 
     def test_events_are_live(self):
         with socket.create_connection(("127.0.0.1", self.tracker.port), PATIENCE) as connection:
