@@ -87,6 +87,7 @@ class Browsing:
             pair = shown(), expected() if callable(expected) else expected
             if pair[0] == pair[1] or time.monotonic() > end:
                 return self.assertEqual(*pair, self.text("body"))
+            self.browser.evaluate("0")  # answers the requests that wait for answer_dialogs()
             time.sleep(0.2)
 
     def shows(self, words, selector="main"):

@@ -3,8 +3,9 @@
 import json
 import os
 import signal
+import unittest.mock
 
-from channel_support import TOKEN, FollowingCase
+from channel_support import FollowingCase
 from client_support import random_file
 from named_machine import NamedMachine
 from page_case import Browsing
@@ -16,7 +17,6 @@ from shoal_testing.tools import program
 NETWORK = ("--listen", "127.0.0.1:0", *NO_DISCOVERY)
 CHANNEL = "#channel/camera/latest"
 SIZE = 20_000_000
-AFTER_THE_CANARY = ["healthy"] * 3
 
 
 def events(process, name):
@@ -25,6 +25,19 @@ def events(process, name):
 
 
 class LiveCase(Browsing, FollowingCase):
+    def channel(self):
+        """In a closed fleet, which `shoal fleet status` needs."""
+        self.tracker.stop()
+        self.shoal("init", "--tracker", f"{self.url}/announce", "-o", "fleet")
+        self.enterContext(unittest.mock.patch.dict(os.environ, SHOAL_FLEET=str(self.folder / "fleet/fleet.toml")))
+        self.tracker = self.enterContext(Tracker(*self.tracker_options, listen=(f"127.0.0.1:{self.port}",), db=self.folder / "fleet.db"))
+        self.write("token", (self.folder / "fleet/operator/admin.token").read_text(), 0o600)
+        super().channel()
+
+    def setUp(self):
+        super().setUp()
+        self.browser.answer_dialogs(*[(self.folder / "fleet/operator/read.token").read_text().strip()] * 2)  # one for each tracker
+
     def command(self, *words):
         """A command's JSON, whatever its exit code says about the fleet."""
         return json.loads(run([program("shoal"), *words, "--json"], cwd=self.folder).stdout)
@@ -51,14 +64,14 @@ class LiveCase(Browsing, FollowingCase):
         before = wait_until(lambda: events(get, "progress"), "a download")[-1]["bytes_done"]
         wait_until(lambda: events(get, "progress")[-1]["bytes_done"] > before + SIZE // 100, "some progress")
         origin.freeze()
-        self.agree(lambda: self.rows("#peers", "progress", "rate")[:1],
-                   lambda: [(f"{events(get, 'progress')[-1]['bytes_done'] * 1000 // SIZE / 10:.1f} %", "0 B/s")])
+        self.agree(lambda: [*self.rows("#peers", "progress", "rate")[:1], (self.fact("progress"), self.fact("total rate"))],
+                   lambda: [(f"{events(get, 'progress')[-1]['bytes_done'] * 1000 // SIZE / 10:.1f} %", "0 B/s")] * 2)
         origin.thaw()
 
     def assert_page_agrees(self, verdict, states, url=None):
         """Once the commands have this verdict and these states of gpu1, gpu2 and gpu10."""
         def fleet():
-            return self.command("fleet", "status", "-t", self.tracker.announce_url)["hosts"]
+            return self.command("fleet", "status")["hosts"]
 
         def status():
             return self.command("channel", "status", "camera/latest")
@@ -81,7 +94,7 @@ class LiveCase(Browsing, FollowingCase):
 
 
 class OneTracker(LiveCase):
-    tracker_options = ("--interval", "5s")
+    tracker_options = ("--interval", "5s", "--max-interval", "5s")
 
     def test_a_download_a_restart_and_lost_hosts(self):
         origin, get, view = self.start_download()
@@ -97,6 +110,8 @@ class OneTracker(LiveCase):
         origin.kill()
         self.open()
         self.agree(lambda: self.texts("#problems .item b, #problems .item .problem"), ["model.bin", "1 lost, 1 stalled, no seed"])
+        self.click("#problems a")
+        self.agree(lambda: self.rows("#peers", "state"), ["stalled", "lost"])
 
     def test_a_release_a_failed_canary_and_a_restart(self):
         self.start_hosts()
@@ -113,13 +128,13 @@ class OneTracker(LiveCase):
         self.write("try-model.fails", "")
         rollout = run([program("shoal"), "rollout", "camera/latest", "2", "--key", "camera.key", "--waves", "label=canary,100%"], cwd=self.folder)
         self.assertNotEqual(rollout.returncode, 0, rollout.stdout)
-        self.assert_page_agrees("problem", AFTER_THE_CANARY)
+        self.assert_page_agrees("problem", ["healthy"] * 3)
         self.assertRegex(self.texts(".rollout")[0], "gpu1 failed: .*out of memory")
         self.assert_readable("canary", CHANNEL)
 
         self.hosts[2].daemon.kill()
         self.tracker.restart()
-        self.assert_page_agrees("problem", [*AFTER_THE_CANARY[:2], "silent"])
+        self.assert_page_agrees("problem", ["healthy", "healthy", "silent"])
         self.click("#hosts td.name a", "gpu10")
         self.agree(lambda: (self.fact("state"), self.fact("zone"), self.rows("#releases", "channel")), ("silent", "hall-1", ["camera/latest"]))
         self.picture("host")
@@ -139,7 +154,7 @@ class TwoTrackers(LiveCase):
         super().setUp()
 
     def test_the_other_tracker_shows_the_same(self):
-        other = self.enterContext(Tracker("--admin-token", TOKEN, *self.tracker_options))
+        other = self.enterContext(Tracker(*self.tracker_options))
         self.start_hosts()
         self.release(1)
         self.assert_page_agrees("healthy", ["healthy"] * 3, url=other.url)

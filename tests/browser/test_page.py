@@ -45,7 +45,7 @@ class Torrents(PageCase):
         self.assertEqual(self.text("h1"), "Nothing here yet")
         model = self.register("model.bin", 1000)
         self.announce(1, model, 0)
-        for left, shown in ((1000, ("1 of 2 done", "50.0 %")), (500, ("1 of 2 done", "75.0 %")), (0, ("2 of 2 done", ""))):
+        for left, shown in ((1000, ("1 of 2 done", "0.0 %")), (500, ("1 of 2 done", "50.0 %")), (0, ("2 of 2 done", ""))):
             self.announce(2, model, left)
             self.agree(lambda: self.rows("#torrents", "hosts", "progress"), [shown])
         asked = [one["request"]["url"] for one in self.browser.named("Network.requestWillBeSent")]
@@ -164,14 +164,14 @@ class Channels(PageCase):
         self.fleet.download(with_faults=True)
         self.open()
         self.assertEqual(self.browser.evaluate("[...document.querySelectorAll('.cells')].map(zone => zone.children.length)"), [250] * 4)
-        self.assertEqual(self.rows("#problems", "host", "zone", "reason")[0], ("node317", "hall-2", "/srv/shoal: Read-only file system"))
+        self.assertEqual(self.rows("#problems", "host", "zone", "reason")[0], ("node317", "hall-2", "camera/latest: /srv/shoal: Read-only file system"))
         self.assertIn("attention", self.text(".legend"))
         for name, view in (("overview", ""), ("channel", "#channel/camera/latest"), ("hosts", "#hosts?zone=hall-2"), ("channels", "#channels")):
             self.assert_readable(name, view)
         self.assertEqual(self.rows("main", "channel")[:13], ["camera/latest", *(f"team{number}/models" for number in range(1, 13))])
 
     def test_long_text_can_be_read(self):
-        name, zone, note = "research/" + "very-long-name-" * 5 + "x", "z" * 64, "A note that goes on. " * 20 + "N" * 100
+        name, zone, note = "research/" + "m" * 55, "z" * 64, "A note that goes on. " * 19 + "N" * 100
         self.fleet.add_channels([name])
         self.fleet.publish(1 << 20, "--note", note)
         self.fleet.machine(1, zone, name="h" * 64)
@@ -207,6 +207,18 @@ class Channels(PageCase):
         self.click("#channels td a")
         self.agree(lambda: self.rows("#hosts", "rate"), ["112.0 MB/s"] * 4)
         self.assertEqual(self.text(".total"), "448.0 MB/s in total, to 4 hosts")
+
+    def test_a_dead_watcher_and_a_full_state_disk_are_problems_of_the_channel(self):
+        self.fleet.publish(1 << 20)
+        for number in (1, 2):
+            self.fleet.report(number, "healthy", 1, 1, 1)
+        self.fleet.machine(2, "hall", problem="the state cannot be written: No space left on device")
+        heartbeat = json.dumps({"name": "camera7", "problem": "", "stopped": False, "interval": 1})
+        self.assertEqual(self.tracker.request("/api/v1/channels/camera/latest?watcher", "POST", heartbeat, bearer(TOKEN)).status, 200)
+        self.open()
+        self.shows("camera7", "#problems")
+        self.assertIn("node002", self.text("#problems .item"))
+        self.assertEqual(self.rows("#channels", "state", "hosts"), [("problem", "1 of 2 healthy")])
 
     def test_a_channel_shows_what_waits_for_a_rollout(self):
         self.fleet.publish(1 << 20, keys=("camera",))

@@ -52,7 +52,9 @@ void ProgressCount::add(const ProgressCount& other) {
 std::optional<ProgressView::Shares> ProgressCount::shares() const {
     if (peers_ == 0 || (size_ == 0 && incomplete_ > 0)) return std::nullopt;
     constexpr double kHalf = 0.5;
-    return ProgressView::Shares{sum_ / peers_, reached(kHalf), reached(kNearlyAll)};
+    ProgressView::Shares shares{sum_ / peers_, reached(kHalf), reached(kNearlyAll)};
+    if (incomplete_ > 0) shares.unfinished = std::max(0.0, sum_ - (peers_ - incomplete_)) / incomplete_;
+    return shares;
 }
 
 std::optional<std::uint64_t> ProgressCount::seconds_left() const {

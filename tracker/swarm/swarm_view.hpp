@@ -50,6 +50,7 @@ struct ProgressView {
         double mean = 0;
         double half = 0;     ///< half of the peers have at least this; in steps of a thousandth, rounded down
         double slowest = 0;  ///< 99 % of the peers have at least this; likewise
+        std::optional<double> unfinished{};  ///< the mean without the seeds
     };
     std::optional<Shares> shares;
     double rate = 0;  ///< bytes a second that the leechers receive together

@@ -144,6 +144,8 @@ Json swarm_object(const SwarmView& swarm) {
         out["unknown_rates"] = progress.unmeasured;
         out["age"] = progress.age;
         out["percent"] = progress_object(swarm);
+        const auto unfinished = progress.shares ? progress.shares->unfinished : std::nullopt;
+        out["percent_unfinished"] = unfinished ? Json(percent(*unfinished)) : Json(nullptr);
         out["sites"] = sites_array(progress);
     }
     out["created"] = swarm.created;

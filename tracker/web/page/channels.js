@@ -28,7 +28,7 @@ function healthBar(channel) {
   const {total, healthy, attention} = channel.summary;
   const share = hosts => total && 100 * hosts / total;
   const downloaded = Math.min(channel.download?.percent ?? 0, 100 - share(attention));
-  return bar(summaryOf(channel), ["done", share(healthy)], ["working", Math.max(0, downloaded - share(healthy))], ["failed", share(attention)]);
+  return bar(summaryOf(channel), ["done", share(healthy)], ["working", Math.max(0, downloaded - share(healthy))], [attention ? "failed" : "gap", share(attention)]);
 }
 
 function releaseOf({release, releases}) {
@@ -74,7 +74,7 @@ function releaseTable(releases, rollouts) {
     ["published", "tight", release => release.published_at ? date(release.published_at) : soft("waits for a rollout")],
     ["used by", "figure", release => count(release.hosts, "host")],
     ["size", "figure", release => size(release.size)],
-  ], releases.toReversed(), release => release.digest);
+  ], releases.toSorted((a, b) => b.number - a.number), release => release.digest);
 }
 
 export async function channelView({name, options}) {

@@ -16,7 +16,8 @@ const ORDER = Object.keys(STATES);
 
 export const reasonOf = host => host.problem ?? host.why;
 export const problemsFirst = hosts => hosts.toSorted((a, b) =>
-  b.attention - a.attention || ORDER.indexOf(a.state) - ORDER.indexOf(b.state) || byName(a.name, b.name));
+  b.attention - a.attention || ORDER.indexOf(a.state) - ORDER.indexOf(b.state) ||
+  (a.state === "fetching" && a.percent - b.percent) || byName(a.name, b.name));
 export const hostLink = host => link(hostHref(host.host), host.name || host.host);
 
 const stateOf = host => h(`span.state.${host.state}.${host.attention ? "attention" : ""}`, {title: STATES[host.state]}, host.state);

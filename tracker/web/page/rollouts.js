@@ -57,7 +57,7 @@ function rolloutCard(rollout, now, open) {
     h("p", joined(rollout.name, size(rollout.size)), rollout.note && `: ${rollout.note}`),
     h("p", joined(`${number(rollout.ready)} of ${count(rollout.hosts, "host")} ready after ${duration(rollout.seconds)}`,
       others.length && `rolled out by ${others.join(" and ")}`, copies !== null && `the origin sent ${copies.toFixed(2)} copies`), ". ",
-      h("b", rollout.cause_text)),
+      rollout.cause_text && h("b", `Limited by ${rollout.cause_text}.`)),
     casualties(rollout.failed, rollout.failed_count, "failed"), casualties(rollout.silent, rollout.silent_count, "fell silent"),
     timeline("Waves", waves, scale), timeline("Slowest hosts", slowest, scale));
 }

@@ -34,7 +34,7 @@ export function torrentTable(torrents) {
     ["torrent", "name", torrent => [torrentLink(torrent), !torrent.registered && [" ", h("span.label", "unregistered")]]],
     ["hosts", "word", torrent => [doneOf(torrent), torrent.problem && [", ", h("b.bad", torrent.problem)]]],
     ["", "meter", torrent => progressBar(torrent, torrent.percent?.mean)],
-    ["progress", "figure", torrent => torrent.downloaders > 0 && percent(torrent.percent?.mean)],
+    ["progress", "figure", torrent => torrent.downloaders > 0 && percent(torrent.percent_unfinished)],
     ["rate", "figure", rateOf],
     ["time left", "figure", timeLeftOf],
     ["as of", "figure", torrent => torrent.downloaders > 0 && soft(ago(torrent.age))],
@@ -74,7 +74,7 @@ function siteTable(sites) {
     ["site", "name", site => site.site ?? soft("elsewhere")],
     ["hosts", "word", site => joined(doneOf(site), site.lost && `${number(site.lost)} lost`, site.stalled && `${number(site.stalled)} stalled`)],
     ["", "meter", site => progressBar(site, site.percent)],
-    ["progress", "figure", site => percent(site.percent)],
+    ["mean of all hosts", "figure", site => percent(site.percent)],
     ["rate", "figure", site => site.downloaders > 0 && rate(site.bytes_per_second)],
   ], sites, site => site.site);
 }
@@ -93,7 +93,7 @@ export async function torrentView({name: hash, options: {state, site}}) {
     ["lost", "lost", torrent.lost], ["partial-seed", "has its part", torrent.partial_seeds], ["seed", "done", torrent.seeds]];
   return {title: torrent.name ?? hash, content: [
     h("div.card", {id: "summary"}, torrent.problem && h("p.problem", torrent.problem),
-      facts(["hosts", doneOf(torrent)], ["mean progress", downloads && percent(torrent.percent?.mean)],
+      facts(["hosts", doneOf(torrent)], ["progress", downloads && percent(torrent.percent_unfinished)],
         ["median host", downloads && percent(torrent.percent?.p50)], ["slowest 1 %", downloads && percent(torrent.percent?.p99)],
         ["total rate", rateOf(torrent)], ["time left", timeLeftOf(torrent)], ["oldest figure", downloads && ago(torrent.age)],
         ["size", sizeOf(torrent)], ["completed", count(torrent.completed, "download")]),
