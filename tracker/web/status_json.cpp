@@ -191,7 +191,7 @@ Json store_object(const Vitals& vitals, UnixSeconds now) {
         {"failures", vitals.store_failures}};
 }
 
-/// What the page's event and the status have in common.
+/// What the fleet's event and the status have in common.
 Json program_object(const Vitals& vitals, UnixSeconds now) {
     Json out;
     out["version"] = version();

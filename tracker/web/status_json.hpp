@@ -26,13 +26,13 @@ std::string torrents_json(const TorrentPage& page, bool details, UnixSeconds now
 /// One torrent with its peers.
 std::string torrent_json(const SwarmView& swarm, const PeerPage& peers, std::size_t offset, UnixSeconds now);
 
-/// Torrents for which the page's event has no room.
+/// Torrents for which the fleet's event has no room.
 struct Unlisted {
     std::size_t registered = 0;
     std::size_t others = 0;
 };
 
-/// The page's event: the program, the operator's torrents, then others.
+/// The fleet's event: the program, the operator's torrents, then others.
 std::string fleet_json(const std::vector<SwarmView>& torrents, const Unlisted& more, const Vitals& vitals,
                        UnixSeconds now);
 
