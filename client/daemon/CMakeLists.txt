@@ -9,6 +9,7 @@ add_library(shoal_daemon STATIC
   rpc/channel_methods.cpp
   rpc/content_status.cpp
   rpc/gate.cpp
+  rpc/json_rpc.cpp
   rpc/mirror_methods.cpp
   rpc/rpc_call.cpp
   rpc/session_methods.cpp

@@ -63,7 +63,10 @@ void refuse(const GateVerdict& verdict, const GateRules& rules, bool is_rpc, htt
     response.status = verdict.status;
     response.body = verdict.text + "\n";
     if (verdict.status == 401) response.headers.emplace_back("WWW-Authenticate", "Basic realm=\"shoal\"");
-    if (verdict.status == 409) response.headers.emplace_back("X-Transmission-Session-Id", rules.session_id);
+    if (verdict.status == 409) {
+        response.headers.emplace_back("X-Transmission-Session-Id", rules.session_id);
+        response.headers.emplace_back("X-Transmission-Rpc-Version", kRpcSemver);
+    }
     if (verdict.status == 405) response.headers.emplace_back("Allow", is_rpc ? "POST" : "GET");
 }
 
@@ -226,10 +229,11 @@ void ControlServer::answer_rpc(RpcCall& call, http::Response& response) {
         response.body = "503: the daemon is stopping\n";
         return;
     }
-    if (!call.failure().empty())
-        log::warning("request refused", {{"method", call.method()}, {"why", call.failure()}});
+    for (const auto& [method, why] : call.failures())
+        log::warning("request refused", {{"method", method}, {"why", why}});
     response.content_type = "application/json; charset=UTF-8";
     response.body = call.text();
+    if (response.body.empty()) response.status = 204;
 }
 
 void ControlServer::answer_metrics(const http::Request& request, http::Response& response) {

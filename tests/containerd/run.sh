@@ -8,24 +8,7 @@ set -euo pipefail
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 work=$(realpath -m "${SHOAL_CONTAINERD_DIR:-$here/../../build/slow/containerd}")
 
-# unpack SUITE: apt gets its own lists, so the machine's packages stay as they are.
-unpack() {
-    [ ! -e "$work/$1/.complete" ] || return 0
-    local apt=$work/apt
-    rm -rf "$apt" "${work:?}/$1"
-    mkdir -p "$apt"/{lists/partial,cache,sources.d}
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian $1 main" >"$apt/sources.list"
-    local options=(-q -o "Dir::Etc::SourceList=$apt/sources.list" -o "Dir::Etc::SourceParts=$apt/sources.d" -o "Dir::State::Lists=$apt/lists"
-        -o "Dir::Cache=$apt/cache" -o Acquire::Languages=none)
-    apt-get "${options[@]}" update --error-on=any
-    (cd "$apt" && apt-get "${options[@]}" download "containerd/$1")
-    dpkg -x "$apt"/containerd_*.deb "$work/$1"
-    rm -rf "$apt"
-    touch "$work/$1/.complete"
-}
-
-unpack trixie
-unpack forky
+for suite in trixie forky; do "$here/../support/unpack-debian.sh" "$work/$suite" $suite download containerd; done
 [ "$1" != --unpack ] || exit 0
 programs=$(realpath "$1")
 cd "$here"

@@ -20,8 +20,10 @@ bool call(std::string_view body) {
         throw Error(ExitCode::kFileSystem, source, "is not there");
     });
     call.run(engine, channels);
-    require(call.text().starts_with('{'), "an answer that is no JSON object");
-    return call.failure().empty();
+    const std::string answer = call.text();
+    require(answer.empty() || answer.starts_with('{') || answer.starts_with("[{"),
+            "an answer that is no JSON object, and no list of them");
+    return call.failures().empty();
 }
 
 }  // namespace
@@ -33,6 +35,7 @@ std::vector<Reader> daemon_readers() {
                  R"({"method":"torrent-get","tag":1,"arguments":{"ids":[1,"recently-active"],"format":"table","fields":["id","files","wanted"]}})",
                  R"({"method":"torrent-set","arguments":{"ids":2,"files-wanted":[0,1],"priority-high":[2],"labels":["a"],"seedRatioLimit":1.5}})",
                  R"({"method":"torrent-add","arguments":{"metainfo":"ZGU=","download-dir":"/d","paused":true}})",
+                 R"([{"jsonrpc":"2.0","method":"torrent_get","id":"a","params":{"format":"table","fields":["file_stats","wanted"]}},{"jsonrpc":"2.0","method":"session_get"}])",
                  R"({"method":"session-set","arguments":{"speed-limit-down":100,"alt-speed-time-begin":540}})"};
          }}};
 }

@@ -1,9 +1,11 @@
 #pragma once
 
 #include <functional>
-#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "client/daemon/api/audit_control.hpp"
 #include "client/daemon/api/channels.hpp"
@@ -13,16 +15,17 @@
 
 namespace shoal::daemon {
 
-/// The version of the protocol that we speak: Transmission 4.0, and 3.00 whose own programs ask with 16.
-inline constexpr int kRpcVersion = 17;
+/// The version of the protocol that we speak: Transmission 4.1, and 3.00 whose own programs ask with 16.
+inline constexpr int kRpcVersion = 18;
+inline constexpr const char* kRpcSemver = "6.0.0";
 inline constexpr int kRpcVersionMinimum = 14;
 
 /// The bytes behind a URL or a path of this machine; throws Error.
 using SourceReader = std::function<std::string(const std::string& url_or_path)>;
 
-/// One request of the Transmission RPC (docs/rpc-spec.md of Transmission 4.0) on its way from text to text.
-/// Whatever is wrong with the request becomes the answer's `result`; nothing throws but running out of
-/// memory.
+/// One request of the Transmission RPC on its way from text to text: in JSON-RPC 2.0, where it may be a
+/// batch, or in the older protocol. Whatever is wrong with it becomes part of the answer; nothing throws but
+/// running out of memory.
 class RpcCall {
   public:
     explicit RpcCall(std::string_view body);
@@ -39,15 +42,16 @@ class RpcCall {
     /// @param mirror  null if the daemon has none
     void run(Engine& engine, Channels& channels, MirrorControl* mirror = nullptr,
              AuditControl* audits = nullptr);
-    /// The answer, once it has run.
-    [[nodiscard]] std::string text() const;
-    [[nodiscard]] const std::string& method() const;
-    /// Why it was refused; empty for success.
-    [[nodiscard]] const std::string& failure() const;
+    /// The answer, once it has run. It is empty for JSON-RPC's notifications. Call it only once.
+    [[nodiscard]] std::string text();
+    /// The method and the reason of each refusal; empty for success.
+    [[nodiscard]] std::vector<std::pair<std::string, std::string>> failures() const;
 
   private:
-    struct State;
-    std::unique_ptr<State> state_;
+    struct Request;
+    std::vector<Request> requests_;
+    bool is_batch_ = false;
+    std::optional<LocalUser> reader_;
 };
 
 }  // namespace shoal::daemon

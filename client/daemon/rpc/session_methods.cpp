@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <type_traits>
@@ -63,7 +65,8 @@ void read_setting(const json& arguments, const SessionSetting& setting, std::opt
 
 /// What Transmission has and we do not, at the value that says so: clients ask for it when they connect.
 json absent_features() {
-    return {{"blocklist-enabled", false},
+    return {{"anti-brute-force-enabled", false},
+            {"blocklist-enabled", false},
             {"blocklist-size", 0},
             {"blocklist-url", ""},
             {"cache-size-mb", 0},
@@ -80,7 +83,8 @@ json absent_features() {
             {"script-torrent-added-enabled", false},
             {"script-torrent-added-filename", ""},
             {"script-torrent-done-seeding-enabled", false},
-            {"script-torrent-done-seeding-filename", ""}};
+            {"script-torrent-done-seeding-filename", ""},
+            {"sequential-download", false}};
 }
 
 /// The settings that the RPC can only read.
@@ -93,20 +97,31 @@ json fixed_json(const SessionView& session) {
                 {"network-options", session.network_options},
                 {"peer-port", session.peer_port},
                 {"pex-enabled", session.pex},
+                {"preferred-transports", session.utp ? json{"tcp", "utp"} : json::array({"tcp"})},
                 {"rename-partial-files", false},
                 {"rpc-version", kRpcVersion},
                 {"rpc-version-minimum", kRpcVersionMinimum},
-                {"rpc-version-semver", "5.3.0"},
+                {"rpc-version-semver", kRpcSemver},
                 {"script-torrent-done-enabled", !session.done_hook.empty()},
                 {"script-torrent-done-filename", session.done_hook},
                 {"shoal-version", version()},
+                {"tcp-enabled", true},
                 {"trash-original-torrent-files", session.trash_originals},
                 {"units", units()},
                 {"port-forwarding-enabled", session.map_ports},
                 {"utp-enabled", session.utp},
                 // Clients refuse old versions of Transmission. This is the first with our RPC version.
-                {"version", fmt::format("4.0.0 (shoal {})", version())}});
+                {"version", fmt::format("4.1.0 (shoal {})", version())}});
     return all;
+}
+
+/// Transmission ignores the first kind, which is read-only. The second only tunes what shoal does without,
+/// and Flood sends one of those with every change.
+bool is_ignored(std::string_view setting) {
+    constexpr auto kStarts = std::to_array<std::string_view>(
+        {"blocklist-size", "config-dir", "rpc-version", "tcp-enabled", "units", "version", "cache-size-mb",
+         "queue-stalled-", "seed-queue-"});
+    return std::ranges::any_of(kStarts, [&](std::string_view start) { return setting.starts_with(start); });
 }
 
 /// Settings that only the configuration may choose: whoever may use the RPC must not be able to run programs
@@ -114,10 +129,8 @@ json fixed_json(const SessionView& session) {
 void refuse_changes_of_config(const json& current, const json& arguments) {
     for (const auto& [name, value] : arguments.items()) {
         const auto found = current.find(name);
-        if (found == current.end() || *found == value) continue;
-        // These only tune what shoal does without, and Flood sends one with every change.
-        if (name == "cache-size-mb" || name.starts_with("queue-stalled-") || name.starts_with("seed-queue-"))
-            continue;
+        if (found == current.end() || *found == value || is_ignored(name)) continue;
+        if (found->is_boolean() && flag_argument(arguments, name) == found->get<bool>()) continue;
         throw Error(ExitCode::kUsage, name, "cannot be changed by RPC",
                     "set it in the daemon's configuration, if it is there");
     }

@@ -121,6 +121,10 @@ json file_stat_json(const FileView& file) {
     return {{"bytesCompleted", file.have}, {"wanted", file.wanted}, {"priority", number(file.priority)}};
 }
 
+json file_bytes(const FileView& file) {
+    return file.have;
+}
+
 json file_priority(const FileView& file) {
     return number(file.priority);
 }
@@ -136,6 +140,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"addedDate", [](FieldSource& s) -> json { return s.view().added_at; }},
         {"availability", [](FieldSource& s) -> json { return s.engine().availability(s.view().number); }},
         {"bandwidthPriority", [](FieldSource& s) { return number(s.view().settings.priority); }},
+        {"bytesCompleted", file_list<file_bytes>},
         {"comment", [](FieldSource& s) -> json { return s.detail().comment; }},
         {"corruptEver", [](FieldSource& s) -> json { return s.view().corrupt; }},
         {"creator", [](FieldSource& s) -> json { return s.detail().creator; }},
@@ -202,6 +207,8 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"seedIdleMode", [](FieldSource& s) { return number(s.view().settings.idle_source); }},
         {"seedRatioLimit", [](FieldSource& s) -> json { return s.view().settings.ratio_limit; }},
         {"seedRatioMode", [](FieldSource& s) { return number(s.view().settings.ratio_source); }},
+        {"sequentialDownload", [](FieldSource&) -> json { return false; }},
+        {"sequentialDownloadFromPiece", [](FieldSource&) -> json { return 0; }},
         {"shoalSlow", slow_json},
         {"shoalSource", [](FieldSource& s) -> json { return s.view().role == TorrentRole::kSource; }},
         {"sizeWhenDone", [](FieldSource& s) -> json { return s.view().size_wanted; }},
@@ -246,12 +253,15 @@ json torrent_get(Engine& engine, const json& arguments) {
         throw Error(ExitCode::kUsage, "format", "must be 'objects' or 'table'");
     const bool table = format == "table";
     const Selection selection = select_torrents(engine, arguments);
+    const auto only_named = texts_argument(arguments, "shoal-names");
     json answer{{"torrents", json::array()}};
     json& torrents = answer["torrents"];
     if (table) torrents.push_back(std::move(head));
     for (const TorrentNumber torrent : selection.torrents) {
         FieldSource source(engine, torrent);
+        if (only_named && !std::ranges::contains(*only_named, source.view().name)) continue;
         json& row = torrents.emplace_back(table ? json::array() : json::object());
+        if (table) row.get_ref<json::array_t&>().reserve(fields.size());
         for (const auto& [name, get] : fields) (table ? row.emplace_back() : row[name]) = get(source);
     }
     if (selection.recently_active) answer["removed"] = engine.recently_removed();

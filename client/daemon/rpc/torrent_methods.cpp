@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -158,14 +159,17 @@ TorrentChange torrent_change(const Engine& engine, TorrentNumber torrent, const 
 template <typename Action>
 json for_each_selected(Engine& engine, const json& arguments, Action action) {
     std::string failure;
+    ExitCode code = ExitCode::kFailed;
     for (const TorrentNumber torrent : select_torrents(engine, arguments).torrents) {
         try {
             action(torrent);
         } catch (const std::exception& error) {
-            if (failure.empty()) failure = fmt::format("torrent {}: {}", torrent, error.what());
+            if (!failure.empty()) continue;
+            failure = fmt::format("torrent {}: {}", torrent, error.what());
+            if (const auto* const ours = dynamic_cast<const Error*>(&error)) code = ours->code();
         }
     }
-    if (!failure.empty()) throw Error(ExitCode::kFailed, failure, "");
+    if (!failure.empty()) throw Error(code, failure, "");
     return {};
 }
 
@@ -323,6 +327,18 @@ json torrent_set(Engine& engine, const json& arguments) {
     });
 }
 
+/// The daemon's queue is ordered by priority, so a move changes that by `kSteps`.
+template <int kSteps>
+json queue_move(Engine& engine, const json& arguments) {
+    return for_each_selected(engine, arguments, [&](TorrentNumber torrent) {
+        const int moved = static_cast<int>(engine.view(torrent).settings.priority) + kSteps;
+        TorrentChange change;
+        change.priority = static_cast<TorrentPriority>(std::clamp(
+            moved, static_cast<int>(TorrentPriority::kLow), static_cast<int>(TorrentPriority::kHigh)));
+        engine.change(torrent, change);
+    });
+}
+
 }  // namespace
 
 void add_torrent_methods(MethodTable& table) {
@@ -336,6 +352,10 @@ void add_torrent_methods(MethodTable& table) {
                   {"torrent-verify", plain_method<&Engine::verify>},
                   {"torrent-reannounce", plain_method<&Engine::reannounce>},
                   {"torrent-remove", torrent_remove},
+                  {"queue-move-top", queue_move<2>},
+                  {"queue-move-up", queue_move<1>},
+                  {"queue-move-down", queue_move<-1>},
+                  {"queue-move-bottom", queue_move<-2>},
                   {"deletion-get", deletion_get},
                   {"torrent-set-location", torrent_set_location},
                   {"torrent-rename-path", torrent_rename_path}});

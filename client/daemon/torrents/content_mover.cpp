@@ -16,6 +16,10 @@ namespace fs = std::filesystem;
 }  // namespace
 
 void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool move) {
+    if (std::error_code missing;
+        move && !torrent.is<Relocating>() && fs::equivalent(folder, torrent.record.folder, missing))
+        return;
+    if (!torrent.has_metadata && !torrent.record.magnet.empty()) return redirect_magnet(torrent, folder);
     if (move && torrent.record.is_unverified())
         throw Error(ExitCode::kUsage, torrent.destination.path().string(),
                     "is not known to hold this torrent's content",
@@ -77,6 +81,19 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     parts_.staging.flush_state();
     torrent.begin_relocation(std::move(relocating));
     parts_.swarm.move(torrent.transfer.id(), target);
+}
+
+void ContentMover::redirect_magnet(Torrent& torrent, const std::string& folder) {
+    TorrentRecord& record = torrent.record;
+    const std::string made = client::first_missing(folder).string();
+    make_directories(folder);
+    parts_.removals.leave_made_folders(record.folder, record.made_folder);
+    record.folder = folder;
+    record.made_folder = made;
+    torrent.destination.exchange_staging();
+    torrent.edited_at = parts_.clock();
+    parts_.torrents.place_changed(torrent);
+    parts_.saver.write(torrent);
 }
 
 void ContentMover::content_moved(Torrent& torrent, Relocating& move, const fs::path& folder) {

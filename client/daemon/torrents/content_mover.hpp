@@ -20,6 +20,8 @@ class ContentMover {
     void resumed_move_ended(Torrent& torrent, const std::exception_ptr& failure);
 
   private:
+    /// A magnet link without metadata has no content to move or to find.
+    void redirect_magnet(Torrent& torrent, const std::string& folder);
     /// Completes a move to `folder` with the links and empty directories that the swarm does not know.
     void move_tree_entries(const Torrent& torrent, const std::string& folder) const;
 

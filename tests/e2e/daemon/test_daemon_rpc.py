@@ -315,9 +315,7 @@ class Session(RpcTest):
         _, torrent = self.torrent()
         daemon = self.daemon("--add-paused")
         self.add(daemon, torrent)
-        for method, words in [("port-test", "shoal doctor"), ("blocklist-update", "no block lists"), ("queue-move-top", "in the order in which"),
-                              ("queue-move-up", "in the order in which"), ("queue-move-down", "in the order in which"), ("queue-move-bottom", "in the order in which"),
-                              ("group-set", "no bandwidth groups"), ("group-get", "no bandwidth groups"),
+        for method, words in [("port-test", "shoal doctor"), ("blocklist-update", "no block lists"), ("group-set", "no bandwidth groups"),
                               ("torrent-dance", "method name not recognized"), ("", "no method name")]:
             self.assertIn(words, self.refusal(daemon, method, ids=[1]), method)
         self.assertIn("cannot be renamed", self.refusal(daemon, "torrent-rename-path", ids=[1], path="content.bin", name="x"))

@@ -1,5 +1,6 @@
 """What clients of Transmission expect of the control port, and `shoal add` of a daemon that has only Transmission's methods."""
 
+import base64
 import json
 import pathlib
 import unittest
@@ -28,6 +29,45 @@ class Clients(RpcTest):
         wait_until(lambda: self.get(daemon, number, "trackerStats")[0]["leecherCount"] == 1, "the tracker's answer")
         [stats] = self.get(daemon, number, "trackerStats")
         self.assertEqual((stats["lastAnnounceSucceeded"], stats["lastAnnounceResult"]), (True, "Success"))
+
+    def test_what_sonarr_sends(self):
+        content, torrent = self.torrent(1 << 20)
+        self.seed(torrent, content)
+        daemon = self.daemon()
+        category = daemon.rpc("session-get")["download-dir"] + "/tv-sonarr"
+        added = daemon.rpc("torrent-add", metainfo=base64.b64encode(torrent.read_bytes()).decode(), paused=False, download_dir=category)
+        ids = [added["torrent-added"]["hashString"].upper()]
+        daemon.rpc("torrent-set", ids=ids, seedRatioLimit=1.0, seedRatioMode=1, seedIdleLimit=60, seedIdleMode=1)
+        daemon.rpc("queue-move-top", ids=ids)
+        wait_until(lambda: self.get(daemon, ids, "status", "leftUntilDone") == [6, 0], "the download")
+        self.assertEqual(self.get(daemon, ids, "downloadDir", "totalSize", "errorString", "seedRatioLimit", "bandwidthPriority"),
+                         [category, 1 << 20, "", 1.0, 1])
+        daemon.rpc("torrent-remove", ids=ids, delete_local_data=True)
+        wait_until(lambda: not pathlib.Path(category, content.name).exists(), "the deletion")
+
+    def test_what_flexget_sends(self):
+        content, torrent = self.folder_torrent()
+        self.seed(torrent, content)
+        daemon = self.daemon()
+        place = self.folder / "series"
+        ids = [daemon.rpc("torrent-add", metainfo=base64.b64encode(torrent.read_bytes()).decode(), paused=True, download_dir=str(place),
+                          peer_limit=30, bandwidthPriority=-1)["torrent-added"]["id"]]
+        daemon.rpc("torrent-set", ids=ids, files_wanted=[0], files_unwanted=[1, 2], uploadLimit=50, uploadLimited=True, seedRatioLimit=2.0,
+                   seedRatioMode=1, queuePosition=0, honorsSessionLimits=True, labels=["tv"])
+        daemon.rpc("torrent-start-now", ids=ids)
+        wait_until((place / "set/a.bin").exists, "the download")
+        # Its next run moves a known torrent, even to where it is.
+        daemon.rpc("torrent-set-location", ids=ids, location=str(place), move=True)
+        self.assertEqual(self.get(daemon, ids, "wanted", "downloadDir", "error"), [[1, 0, 0], str(place), 0])
+
+    def test_a_magnet_link_can_be_moved_before_it_has_metadata(self):
+        content, torrent = self.torrent(1 << 20)
+        daemon = self.daemon()
+        number = self.add(daemon, self.run_program("torrentgen", "magnet", torrent).stdout.strip())
+        daemon.rpc("torrent-set-location", ids=[number], location=str(self.folder / "series"), move=True)
+        self.seed(torrent, content)
+        wait_until((self.folder / "series" / content.name).exists, "the download")
+        self.assertFalse((self.downloads / content.name).exists())
 
     def test_availability(self):
         root, torrent = self.folder_torrent()

@@ -13,7 +13,7 @@ class RpcVersion(DaemonTest):
         own = run([program("shoal"), "--version"]).stdout.split()[1]
         daemon = self.daemon()
         self.assertEqual(daemon.rpc("session-get", fields=["version", "shoal-version"]),
-                         {"version": f"4.0.0 (shoal {own})", "shoal-version": own})
+                         {"version": f"4.1.0 (shoal {own})", "shoal-version": own})
         self.assertEqual(json.loads(self.shoal(daemon, "status", "--json"))["version"], f"{own} (shoal)")
 
 

@@ -53,7 +53,7 @@ TEST_F(RpcCallTest, RepeatsTheTagAndSaysSuccess) {
 
 TEST_F(RpcCallTest, AnswersWhatIsNoRequest) {
     EXPECT_THAT(send("{")["result"], HasSubstr("not a JSON object"));
-    EXPECT_THAT(send("[1]")["result"], HasSubstr("not a JSON object"));
+    EXPECT_THAT(send("1")["result"], HasSubstr("not a JSON object"));
     constexpr std::size_t kDeep = 500'000;
     EXPECT_THAT(send(R"({"method":"session-get","arguments":{"fields":)" + std::string(kDeep, '[') +
                      std::string(kDeep, ']') + "}}")["result"],
@@ -74,9 +74,33 @@ TEST_F(RpcCallTest, IgnoresWhatTremcAndFloodSendWithoutNeed) {
 
 TEST_F(RpcCallTest, SaysWhatItDoesNotSupport) {
     EXPECT_THAT(refused("port-test", json::object()), HasSubstr("shoal doctor"));
-    for (const char* method :
-         {"blocklist-update", "queue-move-top", "queue-move-bottom", "group-set", "group-get"})
+    for (const char* method : {"blocklist-update", "group-set"})
         EXPECT_THAT(refused(method, json::object()), HasSubstr("not supported")) << method;
+}
+
+TEST_F(RpcCallTest, AMoveInTheQueueChangesThePriority) {
+    const FakeEngine::Torrent& torrent = engine.insert(1, "t");
+    const auto after = [&](const char* method, TorrentPriority before) {
+        engine.table.at(1).view.settings.priority = before;
+        ask(method, {{"ids", {1}}});
+        return torrent.last_change.priority;
+    };
+    EXPECT_EQ(after("queue-move-top", TorrentPriority::kLow), TorrentPriority::kHigh);
+    EXPECT_EQ(after("queue-move-up", TorrentPriority::kLow), TorrentPriority::kNormal);
+    EXPECT_EQ(after("queue-move-down", TorrentPriority::kLow), TorrentPriority::kLow);
+    EXPECT_EQ(after("queue-move-bottom", TorrentPriority::kHigh), TorrentPriority::kLow);
+}
+
+TEST_F(RpcCallTest, AnotherUserCannotHideACallInABatch) {
+    const std::string wait = R"({"jsonrpc":"2.0","method":"content_status","id":1})";
+    EXPECT_TRUE(RpcCall("[" + wait + "]").restrict_to({}));
+    EXPECT_FALSE(RpcCall("[" + wait + R"(,{"jsonrpc":"2.0","method":"torrent_remove"}])").restrict_to({}));
+}
+
+TEST_F(RpcCallTest, SelectsByName) {
+    for (int i = 1; i <= 3; ++i) engine.insert(i, i == 2 ? "other" : "meant");
+    EXPECT_EQ(ask("torrent-get", {{"fields", {"id"}}, {"shoal-names", {"meant"}}}),
+              json::parse(R"({"torrents":[{"id":1},{"id":3}]})"));
 }
 
 TEST_F(RpcCallTest, SelectsByNumberHashListAndAll) {

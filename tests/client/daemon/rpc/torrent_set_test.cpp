@@ -134,14 +134,14 @@ TEST_F(SetTest, SessionGetAnswersWhatClientsAskOnConnect) {
                              "units"}) {
         EXPECT_TRUE(session.contains(name)) << name;
     }
-    EXPECT_EQ(session["rpc-version"], 17);
-    EXPECT_EQ(session["version"], "4.0.0 (shoal " + session["shoal-version"].get<std::string>() + ")");
+    EXPECT_EQ(session["rpc-version"], 18);
+    EXPECT_EQ(session["version"], "4.1.0 (shoal " + session["shoal-version"].get<std::string>() + ")");
 }
 
 TEST_F(SetTest, SessionGetHonoursItsFields) {
     RpcCall call(R"({"method":"session-get","arguments":{"fields":["rpc-version","nothing"]}})");
     call.run(engine, channels);
-    EXPECT_EQ(json::parse(call.text())["arguments"], json::parse(R"({"rpc-version":17})"));
+    EXPECT_EQ(json::parse(call.text())["arguments"], json::parse(R"({"rpc-version":18})"));
 }
 
 TEST_F(SetTest, SessionSetChangesLimitsButNotTheConfiguration) {
