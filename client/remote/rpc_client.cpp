@@ -203,7 +203,7 @@ json RpcClient::call(const std::string& method, const json& arguments) {
         throw Error(ExitCode::kFailed, name(), "is not a Transmission RPC server");
     if (answer["result"] != "success")
         throw Refusal(method, answer["result"].is_string() ? answer["result"].get<std::string>() : "refused");
-    return answer.value("arguments", json::object());
+    return answer.contains("arguments") ? std::move(answer["arguments"]) : json::object();
 }
 
 }  // namespace shoal::remote

@@ -11,6 +11,7 @@
 #include "client/remote/torrent_match.hpp"
 #include "common/text/dump_json.hpp"
 #include "common/text/parse_json.hpp"
+#include "common/text/printable.hpp"
 
 namespace shoal::remote {
 namespace {
@@ -22,6 +23,11 @@ bool is_number(const std::string& text) {
            std::all_of(text.begin(), text.end(), [](unsigned char c) { return std::isdigit(c) != 0; });
 }
 
+/// "007" can only be a name.
+bool is_id(const std::string& text) {
+    return is_number(text) && !text.starts_with('0');
+}
+
 Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
     static const json fields =
         try_parse_json(R"(["id", "name", "hashString", "downloadDir", "status", "isFinished",
@@ -29,7 +35,7 @@ Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
         "rateDownload", "rateUpload", "downloadLimit", "downloadLimited", "uploadLimit", "uploadLimited",
         "peersConnected", "eta", "uploadRatio", "error", "errorString", "labels", "addedDate",
         "bandwidthPriority"])");
-    json arguments{{"fields", fields}};
+    json arguments{{"fields", fields}, {"format", "table"}};
     if (slow)
         for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) arguments["fields"].push_back(ours);
     if (!ids.is_null()) arguments["ids"] = ids;
@@ -51,6 +57,25 @@ std::string known_hash(Rpc& client, const std::string& torrent) {
     return torrents.empty() ? torrent : dump_json(torrents.at(0).at("id"));
 }
 
+/// The names of all torrents, or of only those that are meant if each word is the name of one.
+Rows candidates(Rpc& client, const std::vector<std::string>& words) {
+    json arguments{{"fields", {"id", "name", "hashString", "labels"}}, {"format", "table"}};
+    // An ID or a hash takes precedence over a name, and JSON has only UTF-8.
+    const auto may_be_name = [](const std::string& word) {
+        return !is_id(word) && !is_info_hash(word) && printable(word) == word;
+    };
+    if (std::ranges::all_of(words, may_be_name)) {
+        json by_name = arguments;
+        by_name["shoal-names"] = words;
+        Rows rows = read_rows(client.call("torrent-get", by_name), true);
+        if (std::ranges::all_of(words, [&](const std::string& word) {
+                return std::ranges::contains(rows, word, &TorrentRow::name);
+            }))
+            return rows;
+    }
+    return read_rows(client.call("torrent-get", arguments), true);
+}
+
 Rows matching(Rpc& client, std::vector<std::string> torrents, bool slow) {
     if (std::all_of(torrents.begin(), torrents.end(), is_number)) {
         json ids = json::array();
@@ -63,8 +88,7 @@ Rows matching(Rpc& client, std::vector<std::string> torrents, bool slow) {
         if (std::all_of(torrents.begin(), torrents.end(), is_there)) return rows;
     }
     for (std::string& torrent : torrents) torrent = known_hash(client, torrent);
-    const json names = client.call("torrent-get", {{"fields", {"id", "name", "hashString", "labels"}}});
-    Rows rows = fetch_rows(client, ids_of(match_torrents(read_rows(names, true), torrents)), slow);
+    Rows rows = fetch_rows(client, ids_of(match_torrents(candidates(client, torrents), torrents)), slow);
     // They may have been removed meanwhile.
     return rows.empty() ? match_torrents(rows, torrents) : rows;
 }

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <string_view>
+#include <unordered_map>
 
 #include "common/base/error.hpp"
 #include "common/text/units.hpp"
@@ -13,6 +15,43 @@
 namespace shoal::remote {
 
 using nlohmann::json;
+
+namespace {
+
+/// Walks through the `torrents` of an answer. They are a table, or objects if Transmission is older
+/// than 3.00.
+class TorrentFields {
+  public:
+    explicit TorrentFields(const json& torrents) : torrents_(torrents) {
+        if (torrents.empty() || !torrents.at(0).is_array()) return;
+        for (std::size_t column = 0; const json& name : torrents.at(next_++))
+            columns_.emplace(name.get_ref<const std::string&>(), column++);
+    }
+
+    bool next() {
+        if (next_ == torrents_.size()) return false;
+        current_ = &torrents_.at(next_++);
+        return true;
+    }
+
+    /// Throws json::exception if the field is missing.
+    [[nodiscard]] const json& at(std::string_view name) const {
+        const auto column = columns_.find(name);
+        return column == columns_.end() ? current_->at(name) : current_->at(column->second);
+    }
+
+    [[nodiscard]] json optional(std::string_view name, json otherwise) const {
+        return columns_.contains(name) || current_->contains(name) ? at(name) : std::move(otherwise);
+    }
+
+  private:
+    const json& torrents_;
+    std::unordered_map<std::string_view, std::size_t> columns_;
+    std::size_t next_ = 0;
+    const json* current_ = nullptr;
+};
+
+}  // namespace
 
 const std::vector<std::string>& priority_words() {
     static const std::vector<std::string> words{"low", "normal", "high"};
@@ -27,7 +66,8 @@ std::string priority_text(const TorrentRow& row) {
 std::vector<TorrentRow> read_rows(const json& answer, bool only_names) {
     std::vector<TorrentRow> rows;
     try {
-        for (const json& torrent : answer.at("torrents")) {
+        TorrentFields torrent(answer.at("torrents"));
+        while (torrent.next()) {
             TorrentRow& row = rows.emplace_back();
             row.id = torrent.at("id");
             row.name = torrent.at("name");
@@ -54,13 +94,13 @@ std::vector<TorrentRow> read_rows(const json& answer, bool only_names) {
             row.ratio = torrent.at("uploadRatio");
             row.error = torrent.at("error");
             row.error_text = torrent.at("errorString");
-            row.added = torrent.value("addedDate", std::int64_t{0});
-            row.priority = torrent.value("bandwidthPriority", 0);
-            if (const auto slow = torrent.find("shoalSlow"); slow != torrent.end() && !slow->is_null()) {
-                row.slow_cause = slow->at("cause");
-                row.slow_why = slow->at("why");
+            row.added = torrent.optional("addedDate", 0);
+            row.priority = torrent.optional("bandwidthPriority", 0);
+            if (const json slow = torrent.optional("shoalSlow", nullptr); !slow.is_null()) {
+                row.slow_cause = slow.at("cause");
+                row.slow_why = slow.at("why");
             }
-            for (const json& seed : torrent.value("shoalWebSeeds", json::array()))
+            for (const json& seed : torrent.optional("shoalWebSeeds", nullptr))
                 row.web_seeds.emplace_back(seed.at("url"), seed.at("why").is_null() ? "" : seed.at("why"));
         }
     } catch (const json::exception& error) {

@@ -168,6 +168,9 @@ TEST(TorrentRow, ReadsAnAnswerAndRefusesAnother) {
     EXPECT_EQ(rows[0].slow_cause, "") << "Transmission does not say";
     EXPECT_THROW(read_rows(R"({"torrents":[{}]})"_json), Error);
     EXPECT_THROW(read_rows("{}"_json), Error);
+    const auto table = R"({"torrents":[["name","labels","id","hashString"],["n",[],3,"h"]]})"_json;
+    EXPECT_EQ(read_rows(table, true).at(0).id, 3);
+    EXPECT_THROW(read_rows(table), Error);
 }
 
 TEST(TorrentRow, SaysHowOldItIsAndWhoseItsErrorIs) {
