@@ -1,9 +1,12 @@
 #include "client/receive/destination.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
+#include "client/receive/empty_directory.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/letter_case.hpp"
 #include "client/receive/staging/link_check.hpp"
@@ -14,6 +17,14 @@ namespace shoal::client {
 namespace fs = std::filesystem;
 using manifest::FileEntry;
 using manifest::Match;
+
+namespace {
+
+bool is_vacant(const fs::path& path) {
+    return !is_there(path) || is_empty_directory(path);
+}
+
+}  // namespace
 
 fs::path Destination::content_path() const {
     return record_.is_staged() ? staging_layout().content(record_.name) : path();
@@ -26,7 +37,7 @@ bool Destination::reads_in_place() const {
 void Destination::choose(bool read_only) {
     const bool trusted = !record_.is_unverified() && !record_.is_displaced();
     record_.state_ = trusted ? State::kOwned : State::kUnverified;
-    if (!read_only && !is_there(path())) stage();
+    if (!read_only && is_vacant(path())) stage();
 }
 
 void Destination::start_over(bool read_only) {
@@ -64,7 +75,7 @@ bool Destination::stage_missing_files(const Manifest& manifest, const std::vecto
 }
 
 std::string Destination::verify(const Manifest& manifest, const DeliveryMethod::Inspection& inspection) {
-    if (!is_there(path())) return {};
+    if (&method_ == &exact_ ? is_vacant(path()) : !is_there(path())) return {};
     const DeliveryMethod::Finding finding = method_.inspect(manifest, inspection);
     if (finding.complete) record_.state_ = State::kOwned;
     return finding.differs;
@@ -90,7 +101,7 @@ std::optional<fs::path> Destination::find_link(const Manifest& manifest) const {
 }
 
 std::optional<fs::path> Destination::find_obstacle(const Manifest& manifest) const {
-    if (record_.may_replace() || !is_there(path())) return std::nullopt;
+    if (record_.may_replace() || is_vacant(path())) return std::nullopt;
     if (record_.is_staged()) return path();
     for (const std::string& file : paths_of(incoming_files(manifest, record_)))
         if (is_there(path() / file)) return path() / file;
@@ -177,7 +188,23 @@ bool Destination::deliver(const Manifest& manifest, DeliveryOptions options) {
         if (next) next();
     };
     delivered_.clear();
-    if (!method_.deliver(manifest, staging(), options)) return false;
+    // A repair keeps the directory's permissions, and deletes nothing that appears in it meanwhile. The
+    // permission lasts only for this attempt.
+    const Permission before = record_.permission_;
+    if (whole && &method_ == &exact_ && !record_.may_replace() && is_empty_directory(path())) {
+        if (manifest.single_file)
+            ::rmdir(path().c_str());  // if that fails, the delivery refuses the path
+        else
+            allow_repair();
+    }
+    try {
+        const bool delivered = method_.deliver(manifest, staging(), options);
+        record_.permission_ = before;
+        if (!delivered) return false;
+    } catch (...) {
+        record_.permission_ = before;
+        throw;
+    }
     if (!whole) note_delivered(manifest, paths_of(incoming_files(manifest, record_)));
     return true;
 }

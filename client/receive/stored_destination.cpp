@@ -1,6 +1,7 @@
 #include "client/receive/stored_destination.hpp"
 
 #include "client/content/existing_content.hpp"
+#include "client/receive/empty_directory.hpp"
 
 namespace shoal::client {
 
@@ -15,9 +16,9 @@ bool recover_delivery(Destination& destination, const manifest::Manifest& manife
     const auto delivery = staged || record.is_partial() ? staging.finish_delivery(record.name) : kNone;
     // A delivery that replaces nothing leaves no note.
     std::error_code error;
-    const bool moved = staged && !record.may_replace() &&
-                       !std::filesystem::exists(destination.content_path(), error) &&
-                       std::filesystem::exists(destination.path(), error);
+    const bool moved =
+        staged && !record.may_replace() && !std::filesystem::exists(destination.content_path(), error) &&
+        std::filesystem::exists(destination.path(), error) && !is_empty_directory(destination.path());
     if (delivery == kOver || moved) {
         if (staged) staging.deliver_rest(record.name);
         destination.commit_recovered(manifest, staging.noted_files());
