@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "common/net/zone_tag.hpp"
 #include "common/text/text.hpp"
 
 namespace shoal::client {
@@ -44,7 +45,7 @@ std::string slurm_zone(std::string_view address, std::string_view pattern) {
     return zone.substr(zone.size() - std::min(zone.size(), kMaxZoneLength));
 }
 
-std::string subnet_zone(const std::vector<Card>& cards, const std::vector<KernelRoute>& routes) {
+ZoneName subnet_zone(const std::vector<Card>& cards, const std::vector<KernelRoute>& routes) {
     // Hosts with the same cards must choose alike, in whatever order their kernels list them.
     const auto rank = [&](const Card& card) {
         const auto network = shared_network(card, routes);
@@ -55,7 +56,20 @@ std::string subnet_zone(const std::vector<Card>& cards, const std::vector<Kernel
     const auto best = std::ranges::min_element(cards, {}, rank);
     const auto network =
         best == cards.end() || !best->selected ? std::nullopt : shared_network(*best, routes);
-    return network ? network->destination.to_string() : "";
+    if (!network) return {};
+    ZoneName zone{network->destination.to_string()};
+    if (has_default_route(routes, best->device())) return zone;
+    std::vector<Card> gateways;
+    for (const Card& card : cards)
+        if (has_default_route(routes, card.device()) && shared_network(card, routes))
+            gateways.push_back(card);
+    if (gateways.empty()) return zone;
+    const auto site = shared_network(std::ranges::min(gateways, {}, rank), routes);
+    // Two IPv6 subnets would be longer than a name may be.
+    zone.routed_name = zone.name + zone_tag::of_zone(site ? site->destination.to_string() : "", false);
+    for (const Card& card : cards)
+        if (card.device() != best->device()) zone.routed_addresses.push_back(card.address);
+    return zone;
 }
 
 ZoneName find_zone(const SessionProfile& profile) {
@@ -65,7 +79,7 @@ ZoneName find_zone(const SessionProfile& profile) {
     if (zone.name.empty())
         zone.name = slurm_zone(variable_or_empty("SLURM_TOPOLOGY_ADDR"),
                                variable_or_empty("SLURM_TOPOLOGY_ADDR_PATTERN"));
-    if (zone.name.empty()) zone = {subnet_zone(cards, kernel_routes()), false};
+    if (zone.name.empty()) zone = subnet_zone(cards, kernel_routes());
     for (const Card& card : cards) zone.subnets.push_back(card.subnet());
     return zone;
 }

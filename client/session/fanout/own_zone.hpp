@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <string>
@@ -28,6 +29,22 @@ class OwnZone {
     [[nodiscard]] std::string name() const {
         const Lock lock(mutex_);
         return zone_.named || site_.empty() ? zone_.name : site_;
+    }
+    /// What a connection at this address of the host calls the zone; see ZoneName::routed_name.
+    [[nodiscard]] std::string name_at(const IpAddress& own) const {
+        {
+            const Lock lock(mutex_);
+            if (site_.empty() && std::ranges::contains(zone_.routed_addresses, own)) return zone_.routed_name;
+        }
+        return name();
+    }
+    /// What other zones call it.
+    [[nodiscard]] std::string routed_name() const {
+        {
+            const Lock lock(mutex_);
+            if (site_.empty() && !zone_.routed_name.empty()) return zone_.routed_name;
+        }
+        return name();
     }
     [[nodiscard]] bool is_probably_local(const IpAddress& address) const {
         const Lock lock(mutex_);

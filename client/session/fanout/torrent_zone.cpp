@@ -36,7 +36,7 @@ void TorrentZone::begin() {
     const lt::torrent_status status = torrent_.status(lt::torrent_handle::query_pieces);
     pieces_ = status.pieces;
     pieces_.resize(info->num_pieces(), false);
-    member_.begin(static_cast<std::uint32_t>(pieces_.size()), zone_tag::hash(own().name()),
+    member_.begin(static_cast<std::uint32_t>(pieces_.size()), zone_tag::hash(own().routed_name()),
                   static_cast<std::uint32_t>(info->piece_length()));
     set_complete(status.is_seeding);
 }

@@ -23,6 +23,14 @@ namespace lt = libtorrent;
 using policy::ZoneMessage;
 using policy::ZoneMode;
 
+namespace {
+
+std::string zone_name_on(const lt::peer_connection_handle& connection, const OwnZone& zone) {
+    return zone.name_at(from_libtorrent(connection.local_endpoint().address(), 0).address);
+}
+
+}  // namespace
+
 ZonePeer::ZonePeer(FleetPeer& peer, TorrentPolicy& torrent, TorrentZone& zone, bool takes_part)
     : PeerRole(peer, torrent), zone_(zone), id_(zone.connecting(address())), takes_part_(takes_part) {}
 
@@ -93,7 +101,7 @@ void ZonePeer::apply_mode() {
 void ZonePeer::add_handshake(lt::entry& handshake) {
     if (!takes_part_) return;
     handshake["m"][std::string(wire::kZoneMessage)] = std::int64_t{wire::kZoneId};
-    handshake[std::string(wire::kZoneMessage)] = zone_.own().name();
+    handshake[std::string(wire::kZoneMessage)] = zone_name_on(connection_, zone_.own());
     handshake[std::string(wire::kZoneHostKey)] = static_cast<std::int64_t>(zone_.self());
 }
 
@@ -110,7 +118,7 @@ bool ZonePeer::on_peer_handshake(const PeerHandshake& handshake) {
         return false;
     }
     if (side_ == Side::kUnknown) id_ = zone_.connecting(address());
-    side_ = handshake.zone == zone_.own().name() ? Side::kLocal : Side::kRemote;
+    side_ = handshake.zone == zone_name_on(connection_, zone_.own()) ? Side::kLocal : Side::kRemote;
     is_origin_ = handshake.origin.has_value();
     if (is_remote()) {
         rations_ = is_origin_;

@@ -11,6 +11,10 @@ Card zone_card(const char* address, unsigned bits, std::int64_t mbit, bool selec
     return {{"eth", *IpAddress::parse(address), bits}, mbit, selected};
 }
 
+std::string subnet_name(const std::vector<Card>& cards, const std::vector<KernelRoute>& routes) {
+    return subnet_zone(cards, routes).name;
+}
+
 TEST(HostZone, IsTheSwitchesOfSlurmsTopology) {
     EXPECT_EQ(slurm_zone("spine.leaf7.gpu1", "switch.switch.node"), "spine.leaf7");
     EXPECT_EQ(slurm_zone("leaf7.gpu1.example.org", "switch.node"), "leaf7");
@@ -23,11 +27,11 @@ TEST(HostZone, IsTheSwitchesOfSlurmsTopology) {
 
 TEST(HostZone, IsTheSubnetOfTheFastestCardThatPeersMayUse) {
     const Card management = zone_card("10.1.0.7", 16, 1000);
-    EXPECT_EQ(subnet_zone({management, zone_card("fd00::7", 64, 1000)}, {}), "10.1.0.0/16");
-    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000)}, {}), "10.99.3.0/24");
-    EXPECT_EQ(subnet_zone({management, zone_card("10.99.3.7", 24, 100'000, false)}, {}), "10.1.0.0/16");
-    EXPECT_EQ(subnet_zone({zone_card("10.1.0.7", 16, 1000, false)}, {}), "");
-    EXPECT_EQ(subnet_zone({}, {}), "");
+    EXPECT_EQ(subnet_name({management, zone_card("fd00::7", 64, 1000)}, {}), "10.1.0.0/16");
+    EXPECT_EQ(subnet_name({management, zone_card("10.99.3.7", 24, 100'000)}, {}), "10.99.3.0/24");
+    EXPECT_EQ(subnet_name({management, zone_card("10.99.3.7", 24, 100'000, false)}, {}), "10.1.0.0/16");
+    EXPECT_EQ(subnet_name({zone_card("10.1.0.7", 16, 1000, false)}, {}), "");
+    EXPECT_EQ(subnet_name({}, {}), "");
 }
 
 KernelRoute zone_route(const char* interface, const std::string& address, unsigned bits) {
@@ -37,10 +41,10 @@ KernelRoute zone_route(const char* interface, const std::string& address, unsign
 TEST(HostZone, OfAnAddressWithoutASubnetIsItsNarrowestRoute) {
     const Card cloud = zone_card("10.128.0.7", 32, 0);
     const KernelRoute gateway = zone_route("eth", "0.0.0.0", 0);
-    EXPECT_EQ(subnet_zone({cloud}, {gateway, zone_route("eth", "10.128.0.0", 20),
+    EXPECT_EQ(subnet_name({cloud}, {gateway, zone_route("eth", "10.128.0.0", 20),
                                     zone_route("eth", "10.128.0.1", 32)}),
               "10.128.0.0/20");
-    EXPECT_EQ(subnet_zone({cloud}, {gateway, zone_route("wg0", "10.128.0.0", 20)}), "0.0.0.0/0");
+    EXPECT_EQ(subnet_name({cloud}, {gateway, zone_route("wg0", "10.128.0.0", 20)}), "0.0.0.0/0");
 }
 
 TEST(HostZone, IgnoresAnUnroutedFabricAnOverlayAndALinkThatIsDown) {
@@ -48,8 +52,20 @@ TEST(HostZone, IgnoresAnUnroutedFabricAnOverlayAndALinkThatIsDown) {
     const Card fabric{{"rdma0", *IpAddress::parse("10.0.7.0"), 31}, 400'000, true, true};
     const Card overlay{{"vxlan0", *IpAddress::parse("10.0.8.1"), 24}, 25'000};
     const Card unplugged{{"eth1", *IpAddress::parse("10.0.9.1"), 24, false}, 0, true, true};
-    EXPECT_EQ(subnet_zone({fabric, overlay, unplugged, lan}, {zone_route("rdma0", "10.0.7.0", 31)}),
+    EXPECT_EQ(subnet_name({fabric, overlay, unplugged, lan}, {zone_route("rdma0", "10.0.7.0", 31)}),
               "10.1.0.0/24");
+}
+
+TEST(HostZone, TellsFabricsWithTheSameSubnetApartByTheDefaultRoute) {
+    const Card fabric{{"rdma0", *IpAddress::parse("192.168.0.7"), 24}, 400'000, true, true};
+    const auto at = [&](const char* address, const char* gateway_card = "eth") {
+        return subnet_zone({fabric, zone_card(address, 24, 1000)}, {zone_route(gateway_card, "0.0.0.0", 0)});
+    };
+    EXPECT_EQ(at("10.1.0.7").name, at("10.2.0.7").name);
+    EXPECT_EQ(at("10.1.0.7").routed_name, at("10.1.0.8").routed_name);
+    EXPECT_NE(at("10.1.0.7").routed_name, at("10.2.0.7").routed_name);
+    EXPECT_EQ(at("10.1.0.7").routed_addresses, std::vector{*IpAddress::parse("10.1.0.7")});
+    EXPECT_TRUE(at("10.1.0.7", "rdma0").routed_addresses.empty());
 }
 
 TEST(KernelRoutes, AreReadFromBothTables) {

@@ -62,6 +62,24 @@ class BySubnet(ZoneCase):
         self.assert_one_copy(ColdMirror(self.zones, SIZE))
 
 
+class ZonesWithFabrics(Zones):
+    """Each zone also has a fast fabric of its own, and all of them have the same subnet."""
+
+    def _layout(self, network):
+        super()._layout(network)
+        for host, zone in zip(network.hosts, self._numbers):
+            host.add_card(f"fabric{zone}", f"192.168.0.{host.number + 2}/24", speed=400_000)
+
+
+class ByFabric(ZoneCase):
+    def test_separate_fabrics_with_one_subnet_are_separate_zones(self):
+        self.zones = self.enterContext(ZonesWithFabrics(self.enterContext(tempfile.TemporaryDirectory()), (1, 4)))
+        route = Channel(self.zones, SIZE)
+        self.count(route)
+        metric = 'shoal_cross_zone_bytes_total{zone="192.168.0.0/24",direction="received"}'
+        self.assertGreaterEqual(sum(route.daemons[host].metric(metric) for host in self.zones.members(1)), SIZE)
+
+
 class ByName(ZoneCase):
     """The last four hosts have a subnet each, and only a name tells that they are one zone."""
 
