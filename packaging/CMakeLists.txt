@@ -31,6 +31,7 @@ string(CONFIGURE [[
 ]] install_for_services @ONLY)
 install(CODE "${install_for_services}")
 install(FILES "${PROJECT_SOURCE_DIR}/examples/shoal-daemon.toml" "${PROJECT_SOURCE_DIR}/examples/shoal-tracker.toml"
+  "${PROJECT_SOURCE_DIR}/examples/shoal-yield.conf"
   DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples")
 # The chart holds the dashboards and the alerts, because Flux omits symbolic links when it takes a chart from Git.
 install(DIRECTORY grafana helm/shoal/files/grafana prometheus python DESTINATION "${CMAKE_INSTALL_DOCDIR}/examples"

@@ -1,6 +1,8 @@
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <chrono>
+#include <fstream>
 #include <utility>
 
 #include "client/commands/commands.hpp"
@@ -12,6 +14,14 @@
 
 namespace shoal::client {
 namespace {
+
+/// A thread's nice value counts only within its scheduling group. Without a control group for the processor,
+/// that is the process's session (sched(7)), which is ours to slow down only if we lead it. Each hook has its
+/// own. A kernel without autogroups lacks the file.
+void lower_autogroup_priority() {
+    constexpr int kNicest = 19;
+    if (::getsid(0) == ::getpid()) std::ofstream("/proc/self/autogroup") << kNicest;
+}
 
 void add_content_options(CLI::App& command, DaemonCommandOptions& options) {
     const OptionGroup group(command, "Content");
@@ -225,6 +235,7 @@ bool run_until_restart(const DaemonCommandOptions& command, const StopSignal& st
     const FleetAccess fleet = options.fleet;
     if (options.profile.membership) log::info("closed to outsiders", {{"fleet", fleet.path().string()}});
     if (!options.profile.zone.empty()) log::info("in a zone", {{"zone", options.profile.zone}});
+    if (options.profile.yields) lower_autogroup_priority();
     ZoneWatch zone(command, options.profile.zone);
     bool restart = false;
     options.must_restart = [&] {

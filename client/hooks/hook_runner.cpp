@@ -34,7 +34,7 @@ HookResult empty_result(const HookJob& job) {
 HookRunner::Running::Running(const HookJob& job, TimePoint now, Poller& poller)
     : result(empty_result(job)),
       deadline(now + job.time_limit),
-      process(job.command, ChildProcess::Streams::kMergedOutput, ChildProcess::Isolation::kGroup,
+      process(job.command, ChildProcess::Streams::kMergedOutput, ChildProcess::Isolation::kSession,
               environment_of(job)) {
     process.add_to(poller);
 }

@@ -65,6 +65,11 @@ class Chart(unittest.TestCase):
         self.assertFalse(selects(self.daemon_pod(), {**LINUX, "pool": "b", "type": "virtual-kubelet"}))
         self.assertEqual(self.daemon_pod()["affinity"]["podAntiAffinity"], others)
 
+    def test_a_yielding_daemon_has_the_least_weight_unless_one_is_chosen(self) -> None:
+        for daemon, cpu in (({}, "100m"), ({"config": {"yield": True}}, "10m"), ({"config": {"yield": True}, "resources": {"requests": {"cpu": 2}}}, 2)):
+            self.render(daemon=daemon)
+            self.assertEqual(self.daemon_pod()["containers"][0]["resources"]["requests"], {"cpu": cpu, "memory": "128Mi"})
+
     def test_only_a_configured_control_port_is_opened(self) -> None:
         self.render()
         self.assertTrue(self.daemon_config()["no-rpc-port"])

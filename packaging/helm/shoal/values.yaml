@@ -85,6 +85,7 @@ daemon:
   affinity: {}
   podAnnotations: {}
   maxUnavailable: 10%
+  # The request is the pod's weight beside other pods. With `config: {yield: true}`, the default of 100m becomes 10m.
   resources:
     requests: {cpu: 100m, memory: 128Mi}
     limits: {memory: 2Gi}

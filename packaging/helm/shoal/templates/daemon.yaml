@@ -138,7 +138,11 @@ spec:
             httpGet: {path: /healthz, port: metrics}
             periodSeconds: 5
             timeoutSeconds: 5
-          resources: {{ toJson .Values.daemon.resources }}
+          {{- $resources := deepCopy (.Values.daemon.resources | default dict) }}
+          {{- if and (dig "yield" false (.Values.daemon.config | default dict)) (eq (dig "requests" "cpu" "" $resources | toString) "100m") }}
+          {{- $_ := set $resources.requests "cpu" "10m" }}
+          {{- end }}
+          resources: {{ toJson $resources }}
           volumeMounts:
             - {name: state, mountPath: /var/lib/shoal}
             - {name: configuration, mountPath: /etc/shoal, readOnly: true}
