@@ -72,8 +72,10 @@ std::string HostConnection::last_errors() const {
     constexpr std::size_t kLines = 4;  // ssh adds up to three to the reason of a jump host
     std::deque<std::string_view> last;
     for (const std::string_view line : split_at(errors_, '\n')) {
-        // ssh prints this notice when it meets a host for the first time.
-        if (!trimmed(line).empty() && !line.starts_with("Warning: Permanently added"))
+        // ssh prints these notices when it meets a host for the first time, or one without a post-quantum key
+        // exchange.
+        if (!trimmed(line).empty() && !line.starts_with("Warning: Permanently added") &&
+            !line.starts_with("** "))
             last.push_back(trimmed(line));
         if (last.size() > kLines) last.pop_front();
     }

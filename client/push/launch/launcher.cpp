@@ -175,7 +175,10 @@ Failed Launcher::explain_exit(const Host& host, int exit_code, bool started,
     if (program == "ssh" && mentions(errors, {"Permission denied (", "Host key verification failed"}))
         return {ExitCode::kNoPeer, why + ": ssh must be able to log in without asking a question"};
     if (was_dropped(exit_code, errors))
-        return {ExitCode::kNoPeer, why + ": if a jump host limits new connections, lower --parallel"};
+        return {ExitCode::kNoPeer,
+                why +
+                    ": after failed logins, sshd refuses an address for some minutes (PerSourcePenalties); "
+                    "if a jump host limits new connections, lower --parallel"};
     if (std::error_code unknown;
         mentions(errors, {"Could not resolve"}) && std::filesystem::is_regular_file(host.name, unknown))
         return {ExitCode::kNoPeer, why + ": to read the hosts from that file, write --hosts @" + host.name};

@@ -84,6 +84,12 @@ class Crowds(LauncherCase):
         with Background(self.command("first,late", "out", ["--connect-timeout", "10m"]), self.folder / "log", self.origin, env=self.environment) as push:
             self.assertEqual(push.wait(), 0, push.output())
 
+    def test_the_notices_of_a_new_ssh_do_not_hide_the_reason(self):
+        self.fake_ssh('echo "** WARNING: connection is not using a post-quantum key exchange algorithm." >&2\n'
+                      'echo "** The server may need to be upgraded. See https://openssh.com/pq.html" >&2\n'
+                      'echo "me@$host: Permission denied (publickey)." >&2; exit 255')
+        self.assertRegex(by_host(self.push("old", code=4), "host_failed", "message")["old"], r"^(old: )?me@old: Permission denied")
+
     def test_only_a_temporary_lookup_failure_is_repeated(self):
         self.fake_ssh('fail() { echo "ssh: Could not resolve hostname $host: $1" >&2; exit 255; }; echo $host >>tries\n'
                       '[ $host != unknown ] || fail "Name or service not known"\n'
