@@ -168,8 +168,9 @@ TEST_F(SetTest, StatsFreeSpaceAndClose) {
     engine.session_stats.cumulative.uploaded = 12;
     RpcCall stats(R"({"method":"session-stats"})");
     stats.run(engine, channels);
-    EXPECT_EQ(json::parse(stats.text())["arguments"]["torrentCount"], 3);
-    EXPECT_EQ(json::parse(stats.text())["arguments"]["cumulative-stats"]["uploadedBytes"], 12);
+    const json stats_answer = json::parse(stats.text())["arguments"];
+    EXPECT_EQ(stats_answer["torrentCount"], 3);
+    EXPECT_EQ(stats_answer["cumulative-stats"]["uploadedBytes"], 12);
     RpcCall space(R"({"method":"free-space","arguments":{"path":"/tmp"}})");
     space.run(engine, channels);
     EXPECT_GT(json::parse(space.text())["arguments"]["size-bytes"].get<std::uint64_t>(), 0u);
