@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "client/metainfo/magnet_parameters.hpp"
 #include "common/base/error.hpp"
 #include "common/net/host_and_port.hpp"
 #include "common/text/percent_encoding.hpp"
@@ -134,20 +135,22 @@ std::string as_magnet(std::string_view text) {
     return {};
 }
 
+std::vector<MagnetParameter> magnet_parameters(std::string_view link) {
+    std::string_view rest = trimmed(link);
+    if (lower_case(rest.substr(0, kScheme.size() + 1)) != "magnet:?")
+        throw bad_link(rest, "not a magnet link");
+    rest.remove_prefix(kScheme.size() + 1);
+    std::vector<MagnetParameter> parameters;
+    for (const std::string_view parameter : split_at(rest, '&'))
+        if (const auto equals = parameter.find('='); equals != std::string_view::npos)
+            parameters.push_back({parameter_name(parameter.substr(0, equals)), parameter.substr(equals + 1)});
+    return parameters;
+}
+
 Magnet parse_magnet(const std::string& text) {
     const std::string_view link = trimmed(text);
-    if (lower_case(link.substr(0, kScheme.size() + 1)) != "magnet:?")
-        throw bad_link(link, "not a magnet link");
     Magnet magnet;
-    std::string_view rest = link.substr(kScheme.size() + 1);
-    while (!rest.empty()) {
-        const std::string_view parameter = rest.substr(0, rest.find('&'));
-        rest.remove_prefix(std::min(rest.size(), parameter.size() + 1));
-        const auto equals = parameter.find('=');
-        if (equals == std::string_view::npos) continue;
-        add_parameter(parameter_name(parameter.substr(0, equals)), parameter.substr(equals + 1), link,
-                      magnet);
-    }
+    for (const auto& [name, raw] : magnet_parameters(link)) add_parameter(name, raw, link, magnet);
     if (magnet.info_hash().empty()) {
         throw bad_link(link, "it has no info-hash (xt=urn:btih: or xt=urn:btmh:)");
     }

@@ -8,11 +8,11 @@
 #include <map>
 #include <string_view>
 
+#include "client/webseed/address_guard.hpp"
 #include "client/webseed/web_seed_files.hpp"
 #include "common/base/digest.hpp"
 #include "common/fetch/http_request.hpp"
 #include "common/net/ip_address.hpp"
-#include "common/net/ip_networks.hpp"
 #include "common/text/text.hpp"
 #include "common/text/units.hpp"
 #include "hashing/merkle.hpp"
@@ -27,24 +27,6 @@ struct Answer {
     std::string body;
     std::optional<Finding> failure;  ///< why no answer came
 };
-
-bool is_private(const IpAddress& address) {
-    static const std::array<IpNetwork, 8> networks{
-        *IpNetwork::parse("10.0.0.0/8"),     *IpNetwork::parse("172.16.0.0/12"),
-        *IpNetwork::parse("192.168.0.0/16"), *IpNetwork::parse("127.0.0.0/8"),
-        *IpNetwork::parse("169.254.0.0/16"), *IpNetwork::parse("fc00::/7"),
-        *IpNetwork::parse("fe80::/10"),      *IpNetwork::parse("::1/128")};
-    return any_contains(networks, address);
-}
-
-/// Why the rules forbid a connection to this address; empty if they allow it.
-std::string why_forbidden(const IpAddress& address, const std::string& url, const Rules& rules) {
-    if (!rules.networks.empty() && !any_contains(rules.networks, address))
-        return address.to_string() + " is not allowed by --peers-from";
-    if (rules.strangers && url.contains('?') && is_private(address))
-        return "--profile internet forbids URLs with a query on private addresses";
-    return {};
-}
 
 /// Of the whole file, as far as the answer tells.
 std::optional<std::uint64_t> size_told(const Answer& answer) {
@@ -94,7 +76,7 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
     request.connect_timeout = std::chrono::seconds(5);
     request.idle_timeout = std::chrono::seconds(8);
     Answer answer;
-    std::string forbidden;
+    AddressGuard guard(rules, part.url);
     fetch::HttpSink sink;
     sink.stopped = stopped;
     sink.body = [&](std::string_view bytes) {
@@ -102,18 +84,13 @@ Answer ask(const FilePart& part, const Rules& rules, const std::function<bool()>
         answer.body += bytes.substr(0, wanted);
         return bytes.size() <= wanted;  // a server without ranges sends all of a file
     };
-    // Whatever a name or a redirect leads to, only what the rules allow is dialled.
-    sink.may_connect = [&](const IpAddress& address) {
-        const std::string why = why_forbidden(address, part.url, rules);
-        if (!why.empty()) forbidden = why;
-        return why.empty();
-    };
+    sink.may_connect = [&](const IpAddress& address) { return guard.allows(address); };
     try {
         answer.head = fetch::send(request, sink);
     } catch (const fetch::TransferError& failure) {
-        answer.failure = forbidden.empty()
-                             ? judge_failure(failure)
-                             : bad("is blocked: " + forbidden, "allow its network, or remove the web seed");
+        answer.failure = guard.refusal().empty() ? judge_failure(failure)
+                                                 : bad("is blocked: " + guard.refusal(),
+                                                       "allow its network, or remove the web seed");
     } catch (const Error& error) {
         if (error.code() != ExitCode::kInterrupted) throw;
         answer.failure = Finding{State::kUnclear, "was not checked", "", {}};
