@@ -30,6 +30,9 @@ void setup_dht_node(CLI::App& app) {
         "Address and UDP port to listen on; repeatable. Default: all addresses, and port 6881 or a free one");
     add_value(command, "--dht-bootstrap", options.profile.dht_bootstrap, "HOST:PORT",
               "Another DHT node to join; repeatable");
+    command.add_flag_callback(
+        "--public", [&profile = options.profile] { profile.network = Network::kInternet; },
+        "Strangers can reach the port: use the profile internet, which limits the queries of each address");
     command.add_flag("--json", options.json, "Print events as JSON, one per line");
     command.add_flag("-q,--quiet", options.quiet, "Print only warnings and errors");
     command.footer(

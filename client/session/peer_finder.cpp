@@ -11,6 +11,7 @@ PeerFinder::PeerFinder(Sessions& sessions, SessionTorrents& torrents, const Sess
       torrents_(torrents),
       ignores_tracker_minimum_(network_profile(profile.network).ignore_tracker_minimum),
       dht_rejoin_(sessions.main(), profile),
+      dht_rounds_(sessions.main(), network_profile(profile.network)),
       peer_search_(sessions.main()) {}
 
 void PeerFinder::reannounce(const lt::torrent_handle& torrent) {
@@ -30,12 +31,22 @@ void PeerFinder::socket_opened(const Endpoint& socket, std::vector<Event>& event
 void PeerFinder::step(std::vector<Event>& events) {
     const auto now = std::chrono::steady_clock::now();
     dht_rejoin_.step(now);
+    if (dht_rejoin_.is_active()) announce_to_dht(events, now);
     peer_search_.step(now);
     if (!sessions_.update_cards()) return;
     report(listen_reports_.changed(sessions_.cards().current()->addresses), events);
     // A tracker may have become reachable, or may list an address that is gone.
     for (const lt::torrent_handle& torrent : sessions_.main().get_torrents())
         unless_removed([&] { reannounce(torrent); });
+}
+
+void PeerFinder::announce_to_dht(const std::vector<Event>& events, DhtRounds::Clock::time_point now) {
+    for (const Event& event : events) {
+        const auto* const checked = std::get_if<ContentChecked>(&event);
+        if (const auto* const torrent = checked != nullptr ? torrents_.find_awake(checked->torrent) : nullptr)
+            dht_rounds_.add(*torrent);
+    }
+    dht_rounds_.step(now, dht_rejoin_.table_size());
 }
 
 void PeerFinder::report(const std::vector<Listening>& reached, std::vector<Event>& events) {

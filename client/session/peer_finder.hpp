@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "client/session/discovery/dht_rejoin.hpp"
+#include "client/session/discovery/dht_rounds.hpp"
 #include "client/session/discovery/peer_search.hpp"
 #include "client/session/listen_settings.hpp"
 #include "client/session/session_torrents.hpp"
@@ -23,16 +24,18 @@ class PeerFinder {
     void reannounce(const libtorrent::torrent_handle& torrent);
     /// Appends a Listening event for each address at which a new socket is reached.
     void socket_opened(const Endpoint& socket, std::vector<Event>& events);
-    /// Call this about once a second. It appends a Listening event for each new address.
+    /// Call this about once a second, with the new events. It appends a Listening event for each new address.
     void step(std::vector<Event>& events);
 
   private:
+    void announce_to_dht(const std::vector<Event>& events, DhtRounds::Clock::time_point now);
     void report(const std::vector<Listening>& reached, std::vector<Event>& events);
 
     Sessions& sessions_;
     SessionTorrents& torrents_;
     const bool ignores_tracker_minimum_;
     DhtRejoin dht_rejoin_;
+    DhtRounds dht_rounds_;
     PeerSearch peer_search_;
     ListenReports listen_reports_;
 };

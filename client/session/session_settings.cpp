@@ -158,8 +158,10 @@ void set_discovery(pack& s, const SessionProfile& profile, const NetworkProfile&
         s.set_int(pack::dht_block_ratelimit, 100'000);
         s.set_int(pack::dht_upload_rate_limit, 10'000'000);
     }
-    // Never the public routers, which is libtorrent's default.
-    s.set_str(pack::dht_bootstrap_nodes, join(profile.dht_bootstrap));
+    // Never the public routers, which is libtorrent's default. DhtRejoin adds the nodes of a private DHT as
+    // ordinary ones. An IPv4 router would also be asked by the session's IPv6 node, and spread its ID as a
+    // second one for this address. A search then goes back and forth between such addresses.
+    s.set_str(pack::dht_bootstrap_nodes, network.public_dht ? join(profile.dht_bootstrap) : "");
     s.set_bool(pack::dht_restrict_routing_ips, network.public_dht);
     s.set_bool(pack::dht_restrict_search_ips, network.public_dht);
     s.set_bool(pack::dht_ignore_dark_internet, network.public_dht);

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <libtorrent/session_params.hpp>
-#include <libtorrent/torrent_handle.hpp>
 #include <libtorrent/torrent_info.hpp>
 
 #include "client/session/torrent/torrent_params.hpp"
-#include "client/session/wire/network_thread.hpp"
 #include "common/net/host_and_port.hpp"
 
 namespace shoal::client {
@@ -38,26 +36,17 @@ void DhtRejoin::add_node(const Node& node) {
 }
 
 void DhtRejoin::step(Clock::time_point now) {
-    if (!enabled_ || nodes_.empty() || now < next_check_) return;
-    next_check_ = now + kFirstDelay;
-    const bool joined = !session_.session_state(lt::session_handle::save_dht_state).dht_state.nodes.empty();
-    if (joined && !joined_) {
-        delay_ = kFirstDelay;
-        announce_some_torrents();
-    }
-    joined_ = joined;
-    if (joined || now < next_attempt_) return;
+    if (!is_active() || now < next_check_) return;
+    table_size_ = session_.session_state(lt::session_handle::save_dht_state).dht_state.nodes.size();
+    // Downloads wait for the first answer.
+    const bool expects_answer = table_size_ == 0 && delay_ <= 2 * kFirstDelay;
+    next_check_ = now + (expects_answer ? std::chrono::milliseconds(10) : kFirstDelay);
+    if (table_size_ > 0) delay_ = kFirstDelay;
+    if (now < (table_size_ > 0 ? next_reminder_ : next_attempt_)) return;
     for (const Node& node : nodes_) session_.add_dht_node(node);
     next_attempt_ = now + delay_;
+    next_reminder_ = now + max_delay_;
     delay_ = std::min(2 * delay_, max_delay_);
-}
-
-void DhtRejoin::announce_some_torrents() const {
-    // A node bans an address that sends it 50 packets in ten seconds. The others follow at their usual times.
-    constexpr std::size_t kMaxTorrents = 4;
-    std::vector<lt::torrent_handle> torrents = session_.get_torrents();
-    torrents.resize(std::min(torrents.size(), kMaxTorrents));
-    for (const lt::torrent_handle& torrent : torrents) unless_removed([&] { torrent.force_dht_announce(); });
 }
 
 }  // namespace shoal::client

@@ -64,7 +64,10 @@ TEST(SessionSettings, SwitchesEveryWayOfFindingPeers) {
     profile.dht = false;
     profile.dht_bootstrap = {"10.0.0.1:6881", "node:6882"};
     EXPECT_FALSE(settings(profile).get_bool(pack::enable_dht));
-    EXPECT_EQ(settings(profile).get_str(pack::dht_bootstrap_nodes), "10.0.0.1:6881,node:6882");
+    EXPECT_EQ(settings(profile).get_str(pack::dht_bootstrap_nodes), "") << "DhtRejoin adds them";
+    SessionProfile in_public = profile;
+    in_public.network = Network::kInternet;
+    EXPECT_EQ(settings(in_public).get_str(pack::dht_bootstrap_nodes), "10.0.0.1:6881,node:6882");
 }
 
 TEST(SessionSettings, TakesAnotherPortOnlyWhenNoneWasAskedFor) {
