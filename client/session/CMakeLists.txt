@@ -102,6 +102,7 @@ add_library(shoal_session STATIC
   abuse/metadata_limit.cpp
   alert_translation.cpp
   discovery/dht_rejoin.cpp
+  discovery/dht_rounds.cpp
   discovery/peer_search.cpp
   discovery/tier_schedule.cpp
   dormant/announcer.cpp
@@ -112,6 +113,7 @@ add_library(shoal_session STATIC
   internals/certificate_lookup.cpp
   items/dht_items.cpp
   complete_activity.cpp
+  exact_sources.cpp
   layer_waits.cpp
   listen_settings.cpp
   peer_finder.cpp
@@ -134,5 +136,5 @@ add_library(shoal_session STATIC
   trust.cpp)
 target_link_libraries(shoal_session
   PUBLIC shoal_swarm
-  PRIVATE shoal_disk shoal_fetch shoal_magnet shoal_metainfo shoal_session_plugins OpenSSL::Crypto shoal_warnings)
+  PRIVATE shoal_disk shoal_fetch shoal_magnet shoal_metainfo shoal_session_plugins shoal_webseed OpenSSL::Crypto shoal_warnings)
 target_precompile_headers(shoal_session PRIVATE <libtorrent/session.hpp> <libtorrent/alert_types.hpp>)

@@ -23,6 +23,7 @@
 #include "client/session/alert_translation.hpp"
 #include "client/session/complete_activity.hpp"
 #include "client/session/dormant/idle_torrents.hpp"
+#include "client/session/exact_sources.hpp"
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/internals/last_announces.hpp"
 #include "client/session/items/dht_items.hpp"
@@ -112,6 +113,8 @@ class TorrentSession final : public Swarm {
         if (!spec.peers.empty() && !info) dial_now(handle);
         dial_for_all();
         if (spec.manifest.empty()) unapproved_.insert(id);
+        if (spec.manifest.empty()) exact_sources_.add(id, spec.magnet);
+        if (!spec.paused) exact_sources_.start(id);
         if (lacks_layers) layer_waits_.add(id, Clock::now());
         return id;
     }
@@ -132,6 +135,7 @@ class TorrentSession final : public Swarm {
         // A full disk turns it on, and nothing but this turns it off again.
         if (unapproved_.count(id) == 0) at(id).unset_flags(lt::torrent_flags::upload_mode);
         resume(id);
+        exact_sources_.start(id);
     }
 
     void remove(TorrentId id, bool delete_content) override {
@@ -141,6 +145,7 @@ class TorrentSession final : public Swarm {
         const lt::torrent_handle handle = at(id);
         forget_unapproved(id);
         layer_waits_.remove(id);
+        exact_sources_.remove(id);
         torrents_.forget(id);
         if (delete_content) deleting_.emplace(handle.info_hashes(), id);
         internals::prepare_stop_announce(session_, handle);
@@ -162,6 +167,7 @@ class TorrentSession final : public Swarm {
         std::vector<Event> events = std::exchange(told_, {});
         for (Event& event : torrents_.step()) events.push_back(std::move(event));
         poll_layers(events);
+        exact_sources_.apply([this](TorrentId id) { return at(id); }, tracker_urls_);
         sessions_.update_ip_filter();
         finder_.step(events);
         reporter_.step();
@@ -391,6 +397,7 @@ class TorrentSession final : public Swarm {
             if (const auto* const listening = std::get_if<Listening>(&*event))
                 return finder_.socket_opened(listening->endpoint, events);
             if (const auto* const metadata = std::get_if<MetadataReceived>(&*event)) {
+                exact_sources_.remove(metadata->torrent);
                 const auto info = at(metadata->torrent).torrent_file();
                 if (info && lacks_piece_layers(*info)) layer_waits_.add(metadata->torrent, Clock::now());
             }
@@ -487,6 +494,7 @@ class TorrentSession final : public Swarm {
     std::set<TorrentId> unapproved_;
     std::multimap<lt::info_hash_t, TorrentId> deleting_;
     LayerWaits layer_waits_;
+    ExactSources exact_sources_{profile_, wake_up_};
     std::vector<Event> told_;  ///< with the next events
     int dialled_a_second_ = network_.connection_speed;
     Sessions sessions_;
