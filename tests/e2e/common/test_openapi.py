@@ -390,7 +390,7 @@ class Answers(DaemonTest):
         self.check(port, "GET", rpc, 405, headers=mine)
         answer = self.check(port, "POST", rpc, 200, call, mine)[1]
         self.assertEqual((answer["result"], answer["tag"]), ("success", 7))
-        self.assertNotEqual(self.check(port, "POST", rpc, 200, "[]", mine)[1]["result"], "success")
+        self.assertNotEqual(self.check(port, "POST", rpc, 200, "7", mine)[1]["result"], "success")
         daemon.stop()
 
     def daemon_with_a_full_disk(self):
