@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kReportRetry{5};
 constexpr std::size_t kMaxReportsUnderWay = 32;
 
 /// The part of a report that never changes. For the network thread.
-ProgressReporter::Description describe_for_tracker(const lt::torrent_handle& torrent) {
+ProgressReporter::Description describe_for_tracker(const lt::torrent_handle& torrent, bool is_in_fleet) {
     ProgressReporter::Description description;
     const auto info = torrent.torrent_file();
     if (info == nullptr) return description;
@@ -32,9 +32,11 @@ ProgressReporter::Description describe_for_tracker(const lt::torrent_handle& tor
     info->info_hashes().for_each([&](const lt::sha1_hash& hash, lt::protocol_version) {
         description.query += fmt::format("info_hash={}&", percent_encoded(hash.to_string()));
     });
+    // Any tracker can ask, but a host in a fleet announces only to the fleet's own.
+    const bool is_secret = info->priv() && !is_in_fleet;
     description.query +=
         fmt::format("peer_id={}&size={}&name={}", percent_encoded(internals::announced_id(torrent)),
-                    description.size, percent_encoded(files.name()));
+                    description.size, percent_encoded(is_secret ? "" : files.name()));
     return description;
 }
 
@@ -83,9 +85,12 @@ bool ProgressReporter::report(const Key& key, Subscription& subscription, Clock:
         return true;
     // A rate needs two samples. A download that ends before the second one costs no report.
     if (is_first && status.state == TorrentStatus::State::kDownloading) return true;
+    const auto membership = sessions_.members() ? sessions_.members()->current() : nullptr;
+    const bool is_in_fleet = membership && membership->announce_url;
     Description& description = subscription.description;
     if (description.query.empty())
-        description = on_network_thread(sessions_.main(), [&] { return describe_for_tracker(*torrent); });
+        description =
+            on_network_thread(sessions_.main(), [&] { return describe_for_tracker(*torrent, is_in_fleet); });
     fetch::HttpRequest request;
     request.url =
         fmt::format("{}{}{}&left={}&rate={:.0f}{}", url, url.contains('?') ? '&' : '?', description.query,
@@ -96,8 +101,7 @@ bool ProgressReporter::report(const Key& key, Subscription& subscription, Clock:
     request.redirects = false;
     request.timeout = kReportRetry;
     request.source = subscription.sources.back();
-    if (const auto& members = sessions_.members())
-        request.fleet_authorities = members->current()->tracker_authorities(url);
+    if (membership) request.fleet_authorities = membership->tracker_authorities(url);
     if (!http_) http_.emplace(1);
     constexpr std::size_t kMaxAnswerBytes = 4096;
     under_way_.emplace(http_->ask(std::move(request), kMaxAnswerBytes), key);

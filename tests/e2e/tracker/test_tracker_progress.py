@@ -1,6 +1,7 @@
 """Progress reports: the tracker has the figures that shoal's hosts print."""
 
 import json
+import re
 import signal
 import unittest
 
@@ -72,6 +73,23 @@ class Progress(ProgramTest):
         wait_until(lambda: [(one["name"], len(one["info_hashes"]), one["bytes_per_second"] > 0) for one in self.torrents()] == [("model.bin", 2, True)],
                    "one row")
         self.assertEqual({"port=" in path and "name=" not in path for path in asked}, {True})
+
+    def test_a_tracker_that_asks_gets_no_name_of_a_private_torrent(self):
+        names = []
+
+        class Curious(MockHandler):
+            def do_GET(self):
+                if self.path.endswith("&progress"):
+                    names.append(re.search("&name=([^&]*)", self.path)[1])
+                self.reply(200, b"d8:intervali3600e5:peers0:15:warning message14:report torrente")
+
+        url = self.enterContext(MockServer(Curious)).url + "/announce"
+        for options, name in ((("--private",), ""), ((), "model.bin")):
+            names.clear()
+            torrent = self.folder / f"{len(options)}.torrent"
+            make_torrent(self.content, torrent, "-a", url, *options)
+            with self.start_program("shoal", "seed", torrent, self.content, *NETWORK):
+                self.assertEqual(wait_until(lambda: set(names), "a report"), {name})
 
     def test_a_report_needs_a_peer_and_a_valid_form(self):
         self.start_tracker()
