@@ -95,13 +95,15 @@ class Site:
 
     def start(self, host: SshHost, line: str) -> Background:
         self._logs += 1
-        return self.stack.enter_context(Background(self._shell(f"exec {line}"), self.folder / f"{self._logs}.log", host))
+        running = Background(self._shell(f"exec {line}"), self.folder / f"{self._logs}.log", host)
+        self.stack.callback(running.stop)
+        return running
 
     def tracker(self) -> None:
         self.stack.enter_context(Tracker(host=self.cluster.control, environment={"SHOAL_FLEET": "none"}))
 
-    def daemon(self, host: SshHost, *options: str) -> Daemon:
-        return self.stack.enter_context(Daemon(f"{HOME}/state", DISK, *options, host=host, environment={"SHOAL_FLEET": "none"}))
+    def daemon(self, host: SshHost, *options: str) -> None:
+        self.stack.enter_context(Daemon(f"{HOME}/state", DISK, *options, host=host, environment={"SHOAL_FLEET": "none"}))
 
     def wants(self, *rows: str) -> bool:
         return any(f"{self._group}.{row}" in self._wanted for row in rows)

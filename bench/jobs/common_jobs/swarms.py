@@ -39,7 +39,8 @@ def mixed(site: Site) -> None:
             for host in fast:
                 client = aria2.command(manifest, DISK, "--seed-ratio=0.0", "--quiet", f"--on-bt-download-complete={hook}")
                 stack.callback(site.start(host, shlex.join(map(str, client))).kill)
-            return site.time_once(Job(origin, "; ".join(until(f"[ -e {mark} ]") for mark in marks)))
+            timing = site.time_once(Job(origin, "; ".join(until(f"[ -e {mark} ]") for mark in marks)))
+        return timing
 
     hook = site.folder / "hook"
     hook.write_text(f"#!/bin/sh\ntouch {site.folder}/$(uname -n).done\n")
