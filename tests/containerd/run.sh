@@ -8,7 +8,7 @@ set -euo pipefail
 here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 work=$(realpath -m "${SHOAL_CONTAINERD_DIR:-$here/../../build/slow/containerd}")
 
-for suite in trixie forky; do "$here/../support/unpack-debian.sh" "$work/$suite" $suite download containerd; done
+for suite in trixie forky; do bash "$here/../support/unpack-debian.sh" "$work/$suite" $suite download containerd; done
 [ "$1" != --unpack ] || exit 0
 programs=$(realpath "$1")
 cd "$here"

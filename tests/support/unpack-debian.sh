@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Unpacks packages of another Debian release into DIR, unless that was done before. The machine's own packages and lists stay as they are.
-#   tests/support/unpack-debian.sh DIR SUITE download PACKAGE...    only these packages
-#   tests/support/unpack-debian.sh DIR SUITE install PACKAGE...     with all that they depend on
+#   bash tests/support/unpack-debian.sh DIR SUITE download PACKAGE...    only these packages
+#   bash tests/support/unpack-debian.sh DIR SUITE install PACKAGE...     with all that they depend on
 set -euo pipefail
 target=$(realpath -m "$1") suite=$2 verb=$3
 shift 3

@@ -8,7 +8,7 @@ flood=4.20.1
 SHOAL_BIN=$(realpath "${SHOAL_BIN:-$root/build/release/bin}")
 export SHOAL_BIN SHOAL_TRANSMISSION=$root/build/slow/transmission SHOAL_FLOOD=$root/build/slow/flood-$flood
 
-"$root/tests/support/unpack-debian.sh" "$SHOAL_TRANSMISSION" forky install transmission-daemon transmission-cli tremc python3-transmission-rpc
+bash "$root/tests/support/unpack-debian.sh" "$SHOAL_TRANSMISSION" forky install transmission-daemon transmission-cli tremc python3-transmission-rpc
 [ -e "$SHOAL_FLOOD/node_modules/flood" ] || npm install --prefix "$SHOAL_FLOOD" --ignore-scripts --no-audit --no-fund "flood@$flood"
 cd "$root/tests/transmission"
 PYTHONPATH=$root/tests/support:$SHOAL_TRANSMISSION/usr/lib/python3/dist-packages \

@@ -1,4 +1,4 @@
-"""bench/push with two hosts and a small file. The rivals need the benchmarks' packages, so tests/slurm covers them."""
+"""bench/push with two hosts and a small file, and two rows of bench/jobs. The rivals need the benchmarks' packages, so tests/slurm covers them."""
 
 import json
 import os
@@ -10,6 +10,7 @@ import unittest
 from shoal_testing.processes import run
 
 BENCH = pathlib.Path(__file__).resolve().parents[3] / "bench" / "push" / "run.py"
+JOBS = BENCH.parents[1] / "jobs" / "run.py"
 
 
 class PushBench(unittest.TestCase):
@@ -54,3 +55,18 @@ class PushBench(unittest.TestCase):
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
         self.assertIn("the copy on node1 is missing or differs", done.stderr)
         self.assertEqual(os.listdir(self.folder), [])
+
+
+class JobsBench(unittest.TestCase):
+    def test_only_the_named_rows_are_measured(self):
+        report = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "report.json"
+        done = run([sys.executable, JOBS, "listing.status", "dht", "--percent", "5", "--rounds", "1", "--json", report])
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        rows = json.loads(report.read_text())["rows"]
+        self.assertEqual([row["name"] for row in rows], ["listing.status", "dht.get"])
+        for row in rows:
+            self.assertAlmostEqual(row["ratio"], row["ours"]["seconds"] / row["theirs"]["seconds"])
+
+    def test_an_unknown_row_is_refused(self):
+        done = run([sys.executable, JOBS, "listing.lost"])
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
