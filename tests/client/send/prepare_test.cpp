@@ -58,7 +58,7 @@ class Prepare : public testing::Test {
             return nullptr;
         };
         const Prepared prepared =
-            prepare_release(list_checked(options), options, cache.record(), no_snapshot);
+            prepare_release(list_checked(options, cache.record()), options, cache.record(), no_snapshot);
         cache.save(0);
         manifest::HashCache empty;
         EXPECT_TRUE(prepared.seed.manifest ==
@@ -203,9 +203,9 @@ TEST_F(Prepare, ContinuesAfterAFailureAndThenDeletesTheCheckpoint) {
         return true;
     };
     const PrepareOptions options{create, [](const std::string&) {}, interrupt};
-    EXPECT_THROW(
-        prepare_release(list_checked(options), options, cache.record(), [](const auto&) { return nullptr; }),
-        std::runtime_error);
+    EXPECT_THROW(prepare_release(list_checked(options, cache.record()), options, cache.record(),
+                                 [](const auto&) { return nullptr; }),
+                 std::runtime_error);
     EXPECT_EQ(load_checkpoint(cache.record().checkpoint_file()).size(), 2u);
     write("a", kFile, 'c');
     EXPECT_EQ(bytes_hashed(), 2 * kFile);
