@@ -353,7 +353,7 @@ paths:
       summary: A daemon's report on itself and all its channels, or its stream of their heads
       security: [{}, {bearer: []}, {channel: []}]
       description: >-
-        The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem`, `labels` and `reports`.
+        The body is an object with `host` (the daemon's id), `name`, `zone`, `version`, `free_bytes`, `problem`, `affects_channels` (true if that problem concerns all of them), `labels` and `reports`.
         Each report has `channel`, and a HostReport as the string `body`. `"left": true` removes the host, for which an access key is not enough. A tracker that knows 100,000 hosts
         answers 503 to a new one. With `?events`, the body is a list of up to 1,000 names of channels.
       requestBody: {required: true, content: {application/json: {schema: {type: [object, array]}}}}

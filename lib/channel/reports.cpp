@@ -44,6 +44,7 @@ void for_each_field(HostReport& m, const Field& field) {
     field("zone", m.zone, kText);
     field("version", m.version, kText);
     field("problem", m.problem, kText);
+    field("affects_channels", m.affects_channels, FieldRule{});
     field("labels", m.labels, FieldRule{kMostLabels});
     field("free_bytes", m.free_bytes, FieldRule{});
     for_each_base_field(m, field);

@@ -51,6 +51,7 @@ struct HostReport : ReportBase {
     std::string zone{};
     std::string version{};
     std::string problem{};
+    bool affects_channels = false;  ///< `problem` is not that of a single torrent or assignment
     std::vector<std::string> labels{};
     std::optional<std::int64_t> free_bytes{};
 

@@ -415,7 +415,8 @@ channel::HostReport ChannelFollowers::describe_host() const {
     report.interval = client::kReportInterval.count();
     report.zone = stats.zone.zone;
     report.version = version();
-    report.problem = assigned_.problem().empty() ? stats.problem : assigned_.problem();
+    report.problem = stats.cannot_save || assigned_.problem().empty() ? stats.problem : assigned_.problem();
+    report.affects_channels = stats.cannot_save;
     report.labels = assigned_.labels();
     if (const auto space = client::FreeSpace::of(engine_.session().download_folder))
         report.free_bytes = static_cast<std::int64_t>(std::min<std::uint64_t>(space->bytes(), INT64_MAX));

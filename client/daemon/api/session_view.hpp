@@ -76,7 +76,8 @@ struct SessionTotals {
 };
 
 struct SessionStats {
-    std::string problem;  ///< of the state directory, or of a torrent that is no release; empty: none
+    std::string problem;       ///< of the state directory, or of a torrent that is no release; empty: none
+    bool cannot_save = false;  ///< `problem` is that of the state directory
     int torrents = 0;
     int paused = 0;
     int active = 0;

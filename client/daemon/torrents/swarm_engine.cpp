@@ -413,6 +413,7 @@ SessionStats SwarmEngine::stats() const {
     SessionStats stats;
     stats.torrents = static_cast<int>(parts_.torrents.size());
     stats.problem = state_trouble();
+    stats.cannot_save = !stats.problem.empty();
     for (const auto& [number, torrent] : parts_.torrents) {
         stats.paused += torrent->activity.paused ? 1 : 0;
         if (stats.problem.empty() && torrent->trouble == TroubleKind::kLocal &&

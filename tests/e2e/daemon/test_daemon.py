@@ -65,7 +65,7 @@ class Daemon(DaemonTest):
         session = self.remote(daemon, "-si")
         self.assertRegex(session, r"Download speed limit: 4(\.00)? MB/s \(Enabled limit: 4(\.00)? MB/s")
         self.assertIn("Default seed ratio limit: 3.0", session)
-        self.assertIn("RPC version: 17", session)
+        self.assertIn("RPC version: 18", session)
         self.assertRegex(self.remote(daemon, "-st"), r"Downloaded: [1-9][0-9.]+ [kM]B")
         self.assertIn("success", self.remote(daemon, "-t", "1", "--reannounce"))
 

@@ -88,12 +88,23 @@ TEST_F(Attention, AProblemOfTheHostShowsInItsChannelsButIsNotTheReleases) {
     HostReport machine;
     machine.host = "a";
     machine.problem = "the state cannot be written";
+    machine.affects_channels = true;
     channels_.hosts.report(machine);
     const ListedHost host = assess(follower("a"));
     EXPECT_EQ(host.state, "failed");
     EXPECT_EQ(host.why, machine.problem);
     EXPECT_EQ(host.release_state, "healthy");
     EXPECT_EQ(problems(100), "hosts");
+}
+
+TEST_F(Attention, AProblemOfAnotherTorrentShowsOnlyInTheFleet) {
+    HostReport machine;
+    machine.host = "a";
+    machine.problem = "clips: is missing";
+    channels_.hosts.report(machine);
+    EXPECT_EQ(assess(follower("a")).state, "healthy");
+    EXPECT_EQ(problems(100), "");
+    EXPECT_EQ(assess_fleet(channels_, 100).at(0).problem, machine.problem);
 }
 
 TEST_F(Attention, ADeadWatcherAndAnExpiredHeadAreProblems) {
