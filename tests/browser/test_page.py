@@ -212,7 +212,7 @@ class Channels(PageCase):
         self.fleet.publish(1 << 20)
         for number in (1, 2):
             self.fleet.report(number, "healthy", 1, 1, 1)
-        self.fleet.machine(2, "hall", problem="the state cannot be written: No space left on device")
+        self.fleet.machine(2, "hall", problem="the state cannot be written: No space left on device", affects_channels=True)
         heartbeat = json.dumps({"name": "camera7", "problem": "", "stopped": False, "interval": 1})
         self.assertEqual(self.tracker.request("/api/v1/channels/camera/latest?watcher", "POST", heartbeat, bearer(TOKEN)).status, 200)
         self.open()

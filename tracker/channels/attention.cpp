@@ -59,9 +59,9 @@ ListedHost describe_follower(FollowerReport report, const Channels& channels, co
         host.why = fmt::format("stopped reporting; last state: {}{}", report.state,
                                host.why.empty() ? "" : " (" + host.why + ")");
         host.since = report.seen_at;
-    } else if (machine.affects_channels && machine.problem != report.why && !machine.is_silent(now)) {
+    } else if (machine.affects_channels && !machine.is_silent(now)) {
         host.state = "failed";
-        host.why = report.why.empty() ? machine.problem : report.why + "; " + machine.problem;
+        host.why = report.why.empty() ? machine.problem : report.why;
     } else if (host.state == "behind" && host.why.empty()) {
         host.why =
             report.sequence < view.sequence

@@ -14,6 +14,7 @@ import unittest.mock
 
 from channel_support import TOKEN, FollowingCase, clock
 from named_machine import NamedMachine
+from shoal_testing.content import fill_disk
 from shoal_testing.processes import wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
@@ -49,6 +50,22 @@ class HostListCase(FollowingCase):
 
 
 class RealHosts(HostListCase):
+    def test_a_host_that_cannot_save_its_state_has_failed_in_its_channel_too(self):
+        host = NamedMachine(self, "full")
+        host.daemon.stop()
+        state = self.small_disk(host.home / "state", "8m")
+        host.start()
+        host.follow()
+        self.release(1)
+        host.wait("healthy", 1)
+        fill_disk(state)
+        self.shoal("limit", "--down", "100MB/s", "--rpc", host.rpc)
+        wait_until(lambda: self.states() == {"full": "failed"}, "the report of the problem")
+        self.assertIn("No space left on device", self.hosts()[0]["why"])
+        wait_until(lambda: "cannot save the state" in self.machines()[0]["problem"], "the host's own report")
+        machine = self.machines()[0]
+        self.assertEqual((machine["state"], machine["problem"].count("cannot save the state")), ("failed", 1))
+
     def test_every_view_names_the_dead_the_slow_and_the_failed_host(self):
         good, dead, failed = (NamedMachine(self, name) for name in ("good", "dead", "failed"))
         for machine in (good, dead, failed):
