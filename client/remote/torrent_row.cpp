@@ -40,8 +40,8 @@ class TorrentFields {
         return column == columns_.end() ? current_->at(name) : current_->at(column->second);
     }
 
-    [[nodiscard]] json optional(std::string_view name, json otherwise) const {
-        return columns_.contains(name) || current_->contains(name) ? at(name) : std::move(otherwise);
+    [[nodiscard]] json optional(std::string_view name, const json& otherwise) const {
+        return columns_.contains(name) || current_->contains(name) ? at(name) : otherwise;
     }
 
   private:

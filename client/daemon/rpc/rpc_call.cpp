@@ -121,7 +121,8 @@ struct RpcCall::Request {
         const json& name = request["method"];
         if (!name.is_string() && !name.is_null())
             return fail(Code::kInvalidRequest, "method: must be a string");
-        if (name.is_null() || name == "") return fail(Code::kInvalidRequest, "no method name");
+        if (name.is_null() || name.get_ref<const std::string&>().empty())
+            return fail(Code::kInvalidRequest, "no method name");
         is_notification = is_json_rpc && !has_id;
         find(json_rpc::old_method(name.get<std::string>()));
         if (failure.empty()) read_arguments(request);
