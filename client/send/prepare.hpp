@@ -46,7 +46,7 @@ struct Prepared {
 std::uint64_t listed_bytes(const manifest::Walk& walk);
 
 /// Lists the source, and refuses secrets and files that are open for writing. Small files that are as
-/// `record` has them passed that check before, and are not opened.
+/// `record` has them are only compared with the named secrets.
 manifest::Walk list_checked(const PrepareOptions& options, const SourceRecord& record);
 
 /// Lists, checks and hashes the source. Its manifest has no padding, so the cache serves only while no file

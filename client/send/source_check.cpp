@@ -43,14 +43,13 @@ SourceCheck::SourceCheck(const std::vector<std::filesystem::path>& secret_files)
 }
 
 void SourceCheck::run(const manifest::Walk& walk) const {
-    for_each_index(walk.files.size(), [&](std::size_t at) {
-        if (!walk.files[at].cached) refuse_secret(walk.files[at]);
-    });
+    for_each_index(walk.files.size(), [&](std::size_t at) { refuse_secret(walk.files[at]); });
 }
 
 void SourceCheck::refuse_secret(const manifest::WalkedFile& file) const {
+    // An earlier run has searched a cached file for keys, but may have had other secrets.
     const bool may_be_key =
-        file.size >= fleet::kSecretLength &&
+        !file.cached && file.size >= fleet::kSecretLength &&
         file.size <= (file.on_disk.ends_with("fleet.toml") ? kMaxSecretBytes : kMaxKeyFileBytes);
     const bool may_be_named = std::any_of(secrets_.begin(), secrets_.end(),
                                           [&](const Secret& one) { return one.bytes.size() == file.size; });

@@ -71,6 +71,12 @@ class SharedFiles(ClipCase):
         overwrite_unnoticed(self.clips / "notes", key)
         self.assertIn("notes: contains a secret key", self.publish_tree(self.clips, code=2))
 
+    def test_an_unchanged_file_is_refused_once_it_is_the_token(self):
+        (self.clips / "token").write_bytes((self.folder / "token").read_bytes())
+        time.sleep(0.05)  # newer files are not recorded
+        self.publish_tree(self.clips, "--dry-run")
+        self.assertIn("contains the secret of", self.publish_tree(self.clips, "--token-file", "token", code=2))
+
     def test_with_place_copy_no_file_has_a_second_link_and_only_changes_are_downloaded(self):
         self.first_release("--place", "copy")
         self.host.daemon.stop()
