@@ -240,15 +240,19 @@ TEST_F(FanOutSwarm, ALeecherAloneGetsEverything) {
     EXPECT_LT(copies(static_cast<std::uint64_t>(origin.uploaded())), 1.1);
 }
 
-TEST_F(FanOutSwarm, ALeecherOfSomePiecesIsNotRationed) {
-    add(true, true);
+TEST_F(FanOutSwarm, ALeecherOfSomePiecesIsRationedAndGetsOnlyThose) {
+    const Host& origin = add(true, true);
     Host& leecher = add(false, true);
     std::vector<lt::download_priority_t> priorities(kPieces, lt::dont_download);
     std::fill_n(priorities.begin(), 3, lt::default_priority);
     leecher.torrent.prioritize_pieces(priorities);
+    origin.torrent.set_upload_limit(10'000);  // The count is updated once a second.
     dial_all();
-    EXPECT_TRUE(eventually([&] { return leecher.torrent.status().is_finished; }));
-    EXPECT_EQ(leecher.fan_out->rationing_origins(content_.info().info_hashes()), 0);
+    EXPECT_TRUE(
+        eventually([&] { return leecher.fan_out->rationing_origins(content_.info().info_hashes()) == 1; }));
+    origin.torrent.set_upload_limit(0);
+    ASSERT_TRUE(eventually([&] { return leecher.torrent.status().is_finished; }));
+    EXPECT_EQ(leecher.torrent.status().total_payload_download, 3 * LoopbackContent::kPieceSize);
 }
 
 TEST_F(FanOutSwarm, ALateJoinerFinishesAfterTheOriginLeft) {
