@@ -3,14 +3,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 
 #include "client/commands/remote_sources.hpp"
 #include "client/content/existing_content.hpp"
-#include "client/content/private_directory.hpp"
+#include "client/receive/replacement/version_switch.hpp"
 #include "client/receive/staging/link_check.hpp"
 #include "client/receive/staging/mount_points.hpp"
-#include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
 #include "client/send/range_fetcher.hpp"
 #include "common/posix/file_io.hpp"
@@ -28,6 +26,16 @@ fs::path delivered_path(const LocalCopy& copy, const LocalCopy::File& file, cons
     return file.on_disk == copy.content() ? place : place / file.listed.path;
 }
 
+manifest::Manifest paths_in(const LocalCopy& copy, const fs::path& place) {
+    manifest::Manifest paths;
+    paths.name = place.filename();
+    for (const LocalCopy::File& file : copy.files()) {
+        paths.single_file = file.on_disk == copy.content();
+        paths.files.emplace_back().path = file.listed.path;
+    }
+    return paths;
+}
+
 /// The copy's record outlasts a delivery, so it recognises the unchanged files once it has links to them.
 /// Each selection has its own.
 std::shared_ptr<LocalCopy> open_with_delivered(const RemoteContent& remote, const fs::path& place,
@@ -36,13 +44,8 @@ std::shared_ptr<LocalCopy> open_with_delivered(const RemoteContent& remote, cons
         place.parent_path() /
         percent_encoded(fmt::format("{}/{}", place.filename().native(), fmt::join(globs, "\n")));
     if (const auto copy = is_there(place) ? remote.open_beside(name) : nullptr) {
-        manifest::Manifest paths;
-        paths.name = place.filename();
-        for (const LocalCopy::File& file : copy->files()) {
-            paths.single_file = file.on_disk == copy->content();
-            paths.files.emplace_back().path = file.listed.path;
-        }
-        if (const auto link = link_in_the_way(place.parent_path(), {}, paths)) throw link_error(*link);
+        if (const auto link = link_in_the_way(place.parent_path(), {}, paths_in(*copy, place)))
+            throw link_error(*link);
         for (const LocalCopy::File& file : copy->files()) {
             std::error_code downloaded_again;
             fs::create_directories(fs::path(file.on_disk).parent_path(), downloaded_again);
@@ -64,44 +67,23 @@ bool has_extra_files(const LocalCopy& copy, const fs::path& place) {
     return std::ranges::count_if(fs::recursive_directory_iterator(place), is_file) > std::ssize(copy.files());
 }
 
-/// Gives the copy's files and directories the owners and permissions of those that they replace.
-void keep_access(const LocalCopy& copy, const fs::path& place, bool of_directories) {
-    UpdatePlan::Paths files;
-    std::set<std::string> directories;
-    for (const LocalCopy::File& file : copy.files()) {
-        const fs::path old = delivered_path(copy, file, place);
-        const std::string path = old == place ? "" : file.listed.path;
-        if (fs::is_regular_file(old) && !is_same_inode(file.on_disk, old)) files.insert(path);
-        for (std::string_view above = path; of_directories && !above.empty();)
-            directories.emplace(above = parent_of(above));
+/// @param adds_files  leaves all other files of the directory alone
+void deliver_copy(const LocalCopy& copy, const fs::path& place, bool adds_files, bool replaces,
+                  const manifest::CreateProgressFunction& progress) {
+    if (!is_there(place)) {
+        if (const int reason = rename_to_free_name(copy.content(), place))
+            throw file_error(place.string(), reason);
+        return require_stored_renames(place.parent_path());
     }
-    adopt_access(copy.content(), place, files);
-    for (const std::string& path : directories)
-        if (fs::is_directory(place / path) && !is_untrusted(place / path))
-            copy_attributes(place / path, copy.content() / path);
-}
-
-/// Leaves all other files of the directory alone.
-void deliver_files(const LocalCopy& copy, const fs::path& place, bool replace) {
-    for (const LocalCopy::File& file : copy.files()) {
-        const fs::path path = place / file.listed.path;
-        if (is_same_inode(file.on_disk, path)) continue;
-        make_directories(path.parent_path());
-        int reason = rename_to_free_name(file.on_disk, path);
-        if (reason == EEXIST && replace)
-            reason = ::rename(file.on_disk.c_str(), path.c_str()) == 0 ? 0 : errno;
-        if (reason != 0) throw file_error(path.string(), reason);
-    }
-}
-
-void deliver_whole(const LocalCopy& copy, const fs::path& place, bool replace) {
-    const fs::path old = copy.directory() / "old";
-    delete_recursively(old);
-    int reason = replace ? exchange_names(copy.content(), place) : rename_to_free_name(copy.content(), place);
-    if (replace && reason == ENOTSUP) reason = replace_in_steps(copy.content(), place, old);
-    if (reason != 0) throw file_error(place.string(), reason);
-    require_stored_renames(place.parent_path());
-    delete_recursively(old);
+    VersionSwitch change(
+        place, copy.content(), paths_in(copy, place),
+        {.extra = adds_files ? ExtraFiles::kKeep : ExtraFiles::kDelete, .keeps_replaced = !replaces},
+        [&](const std::string& file, const EntryStatus&) {
+            return is_same_inode(path_below(copy.content(), file), path_below(place, file));
+        },
+        progress);
+    change.run();
+    change.finish();
 }
 
 }  // namespace
@@ -115,6 +97,7 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
     const RemoteContent remote = list_remote(sources::open_source(url, s3, true), selection, job);
     make_directories(options.target);
     const fs::path place = fs::absolute(options.target / job.facts.name).lexically_normal();
+    resume_switch(place);
     const bool exists = is_there(place);
     const bool adds_files = !options.files.empty() && fs::is_directory(place);
     const auto copy = open_with_delivered(remote, place, options.files);
@@ -149,10 +132,8 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
         return job.on_hashed()(progress);
     };
     RangeFetcher(copy, SourceCheck({})).finish(watch, job.warn());
-    if (exists) keep_access(*copy, place, !adds_files);
     if (options.sync) flush_existing(copy->content());
-    adds_files ? deliver_files(*copy, place, options.force) : deliver_whole(*copy, place, exists);
-    if (options.sync && adds_files) flush_existing(place);
+    deliver_copy(*copy, place, adds_files, options.force, job.on_hashed());
     delete_recursively(copy->content());
     result.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
     job.report.done(job.facts, result);

@@ -1,4 +1,5 @@
 add_library(shoal_staging STATIC
+  staging/delivery_note.cpp
   staging/finish_move.cpp
   staging/finish_tree.cpp
   staging/flush_watch.cpp
@@ -12,8 +13,8 @@ add_library(shoal_staging STATIC
   staging/staging_folder.cpp
   update/access.cpp
   update/directories.cpp
+  update/move_aside.cpp
   update/renames.cpp
-  update/repair.cpp
   update/stand_in.cpp
   update/tree_comparison.cpp
   update/tree_update.cpp
@@ -27,6 +28,6 @@ target_link_libraries(shoal_reuse PUBLIC shoal_content PRIVATE shoal_warnings)
 add_subdirectory(replacement)
 
 add_library(shoal_receive STATIC destination.cpp exact_delivery.cpp destination_check.cpp staged_files.cpp store_seed.cpp stored_destination.cpp transfer.cpp)
-target_link_libraries(shoal_receive PUBLIC shoal_staging shoal_reuse shoal_sources shoal_swarm shoal_webseed PRIVATE shoal_warnings)
+target_link_libraries(shoal_receive PUBLIC shoal_replacement shoal_reuse shoal_sources shoal_swarm shoal_webseed PRIVATE shoal_warnings)
 
 add_subdirectory(download)

@@ -1,12 +1,11 @@
 #include "client/receive/destination.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <system_error>
 
 #include "client/content/existing_content.hpp"
 #include "client/receive/empty_directory.hpp"
+#include "client/receive/replacement/version_switch.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/letter_case.hpp"
 #include "client/receive/staging/link_check.hpp"
@@ -188,23 +187,7 @@ bool Destination::deliver(const Manifest& manifest, DeliveryOptions options) {
         if (next) next();
     };
     delivered_.clear();
-    // A repair keeps the directory's permissions, and deletes nothing that appears in it meanwhile. The
-    // permission lasts only for this attempt.
-    const Permission before = record_.permission_;
-    if (whole && &method_ == &exact_ && !record_.may_replace() && is_empty_directory(path())) {
-        if (manifest.single_file)
-            ::rmdir(path().c_str());  // if that fails, the delivery refuses the path
-        else
-            allow_repair();
-    }
-    try {
-        const bool delivered = method_.deliver(manifest, staging(), options);
-        record_.permission_ = before;
-        if (!delivered) return false;
-    } catch (...) {
-        record_.permission_ = before;
-        throw;
-    }
+    if (!method_.deliver(manifest, staging(), options)) return false;
     if (!whole) note_delivered(manifest, paths_of(incoming_files(manifest, record_)));
     return true;
 }
@@ -221,6 +204,7 @@ void Destination::note_delivered(const Manifest& manifest, const std::vector<std
 }
 
 bool Destination::resume_delivery(const Manifest& manifest) {
+    if (&method_ == &exact_) resume_switch(path());
     if (staging().finish_delivery(record_.name) != StagingFolder::Delivery::kOver) return false;
     const std::vector<std::string> files = staging_->noted_files();
     if (!record_.is_staged() && files != paths_of(incoming_files(manifest, record_))) return false;
@@ -229,7 +213,6 @@ bool Destination::resume_delivery(const Manifest& manifest) {
 }
 
 void Destination::commit() {
-    if (record_.is_repair()) staging_layout().keep_stray_files(record_.name);
     // Content that is being checked stays so.
     record_.state_ = record_.is_unverified() ? State::kUnverified : State::kOwned;
     record_.permission_ = Permission::kNone;

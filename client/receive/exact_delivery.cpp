@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/hard_links.hpp"
 #include "client/content/rewritten_files.hpp"
 #include "client/content/verified_note.hpp"
+#include "client/receive/empty_directory.hpp"
+#include "client/receive/replacement/version_switch.hpp"
 #include "client/receive/staging/finish_tree.hpp"
 #include "client/receive/staging/mount_points.hpp"
-#include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
-#include "client/receive/update/repair.hpp"
 #include "common/base/log.hpp"
 
 namespace shoal::client {
@@ -32,6 +33,30 @@ bool are_proven(const manifest::Manifest& manifest, const manifest::Manifest& pa
         proven = proven && (whole.at(number) || !wanted.contains(file.path));
     });
     return proven;
+}
+
+VersionSwitch::Rules switch_rules(const DestinationRecord& record, bool whole,
+                                  const DeliveryOptions& options) {
+    VersionSwitch::Rules rules{.is_part = !whole, .name = options.unlisted_beside};
+    if (!options.unlisted_beside.empty()) rules.extra = ExtraFiles::kMove;
+    if (!whole || !record.may_replace() || record.is_repair()) rules.extra = ExtraFiles::kKeep;
+    rules.keep_old = record.may_replace() && (options.keep_old || record.keep_old);
+    rules.keeps_replaced = !record.may_replace() || (record.is_repair() && !options.is_undisturbed);
+    if (whole) rules.superseded = options.superseded;
+    return rules;
+}
+
+/// Throws if the switch replaces something without permission, and logs the changes of a repair.
+void check_switch(const DestinationRecord& record, const fs::path& root, const VersionSwitch& change,
+                  bool whole) {
+    if (!record.may_replace() && !is_empty_directory(root) && (whole || !change.replaced().empty()))
+        throw file_error(text_below(root, whole ? "" : *change.replaced().begin()), EEXIST);
+    if (!record.is_repair()) return;
+    for (const std::string& file : change.replaced())
+        log::warning("replacing a file that differs from the torrent's",
+                     {{"path", path_below(root, file).string()}});
+    for (const std::string& file : change.plan().outgoing)
+        log::warning("deleting what only the replaced torrent lists", {{"path", (root / file).string()}});
 }
 
 }  // namespace
@@ -123,57 +148,41 @@ bool ExactDelivery::deliver(const Manifest& manifest, StagingFolder& staging,
                             const DeliveryOptions& options) {
     const bool whole = record_.is_staged() && record_.wants_all();
     const Manifest files = incoming_files(manifest, record_);
+    const std::vector<std::string> part = whole ? std::vector<std::string>() : paths_of(files);
     const fs::path staged = staging.content(record_.name);
+    const fs::path root = path();
     finish_tree(files, staged, whole ? manifest::Match::kExact : manifest::Match::kTree);
-    OldContent old = options.keep_old || record_.keep_old ? OldContent::kKeep : OldContent::kRemove;
-    if (!record_.may_replace()) old = OldContent::kRefuse;
-
-    UnchangedFiles unchanged;
-    if (replaces_directory(manifest, record_))
-        unchanged = options.unchanged != nullptr
-                        ? *options.unchanged
-                        : find_unchanged_files(files, staged, path(), options.progress);
-    UpdatePlan plan = plan_update({""}, {});
-    std::optional<RepairPlan> repair;
-    if (record_.is_repair() && is_there(path())) {
-        repair = whole ? plan_repair(staged, path(), unchanged, options.superseded)
-                       : plan_file_repair(staged, path(), unchanged, paths_of(files));
-        if (!options.is_undisturbed && old != OldContent::kKeep)
-            repair->keep_replaced(path(), options.superseded);
-    } else if (whole && !options.unlisted_beside.empty() && replaces_directory(manifest, record_)) {
-        repair = plan_exact_repair(staged, path(), unchanged);
+    std::optional<VersionSwitch> change;
+    if (is_there(root)) {
+        UnchangedFiles found;
+        if (options.unchanged == nullptr && replaces_directory(manifest, record_))
+            found = find_unchanged_files(files, staged, root, options.progress);
+        const UnchangedFiles& unchanged = options.unchanged != nullptr ? *options.unchanged : found;
+        const auto is_unchanged = [&](const std::string& file, const EntryStatus& status) {
+            const auto compared = unchanged.find(file);
+            return status.stamp.size == 0 ||
+                   (compared != unchanged.end() && compared->second == content_stamp(text_below(root, file)));
+        };
+        change.emplace(root, staged, files, switch_rules(record_, whole, options), is_unchanged,
+                       options.progress);
+        check_switch(record_, root, *change, whole);
     }
-    if (whole && old != OldContent::kRefuse && is_there(path())) {
-        plan = repair ? repair->update : plan_exact_update(staged, path(), unchanged);
-        plan.keeps_old = old == OldContent::kKeep;
-        for (const std::string& file : adopt_access(staged, path(), plan.incoming))
-            log::warning("cannot give a file its group, so its permissions are reduced",
-                         {{"path", path_below(path(), file).string()}});
+    const auto stays = [&](const std::string& entry) { return change && !change->plan().replaces(entry); };
+    if (change) {
         restrict_private(files, staged);
-        restrict_private(files, path(), [&](const std::string& entry) { return !plan.replaces(entry); });
+        restrict_private(files, root, stays);
     }
-    if (options.sync) staging.sync(whole && plan.replaces("") ? fs::path() : path());
+    if (options.sync) staging.sync(stays("") ? root : fs::path());
     ContentWatch verified(files, staged);
-    verified.move_to(path(), [&](const std::string& file) {
-        return whole ? !plan.replaces(file)
-                     : unchanged.contains(file) && can_stay(staged, path(), file, unchanged);
-    });
+    verified.move_to(root, stays);
     if (options.before_rename) options.before_rename();
-    if (repair) {
-        if (record_.is_repair()) staging.keep_stray_files(record_.name);
-        begin_repair(*repair, path(), options.unlisted_beside.empty() ? path() : options.unlisted_beside,
-                     staging.next_extra());
+    if (change) {
+        staging.deliver(record_.name, part, change->plan(), [&] { change->run(); });
+        change->finish();
+    } else {
+        staging.deliver(record_.name, part, options.durable);
     }
-    if (!whole)
-        staging.deliver_files(record_.name, paths_of(files), old, unchanged, [&] {
-            restrict_private(files, staged);
-            restrict_private(files, path());
-        });
-    else if (plan.replaces(""))
-        staging.deliver(record_.name, old, options.durable);
-    else
-        staging.update(record_.name, plan);
-    if (whole && options.note_verified) note_verified(manifest, path(), verified);
+    if (whole && options.note_verified) note_verified(manifest, root, verified);
     if (options.after_rename) options.after_rename(std::move(verified));
     return true;
 }

@@ -2,6 +2,7 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/receive/empty_directory.hpp"
+#include "client/receive/replacement/version_switch.hpp"
 
 namespace shoal::client {
 
@@ -13,6 +14,7 @@ bool recover_delivery(Destination& destination, const manifest::Manifest& manife
     const bool staged = record.is_staged();
     if (staged && !is_there(destination.path()) && !is_there(staging.folder()))
         return false;  // as most torrents begin
+    if (staging.has_begun_delivery()) resume_switch(destination.path());
     const auto delivery = staged || record.is_partial() ? staging.finish_delivery(record.name) : kNone;
     // A delivery that replaces nothing leaves no note.
     std::error_code error;

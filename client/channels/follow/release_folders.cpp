@@ -14,7 +14,7 @@
 
 #include "client/channels/follow/linked_tree.hpp"
 #include "client/receive/reuse/reuse.hpp"
-#include "client/receive/update/repair.hpp"
+#include "client/receive/update/move_aside.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/file_descriptor.hpp"
@@ -184,9 +184,7 @@ void ReleaseFolders::keep_single_files(const fs::path& tree, std::string_view na
 
 void ReleaseFolders::move_aside(const fs::path& root, const std::vector<std::string>& paths,
                                 std::string_view name) const {
-    client::RepairPlan plan;
-    plan.obstacles.insert(paths.begin(), paths.end());
-    client::begin_repair(plan, root, folder_ / name, folder_ / kNextExtra);
+    client::move_aside(root, paths, folder_ / name, folder_ / kNextExtra);
 }
 
 std::string ReleaseFolders::marked_release(const fs::path& tree) const {

@@ -9,5 +9,6 @@ add_library(shoal_replacement STATIC
   tree_listing.cpp
   tree_scan.cpp
   tree_survey.cpp
+  version_switch.cpp
   work_directory.cpp)
 target_link_libraries(shoal_replacement PUBLIC shoal_staging PRIVATE shoal_hashing shoal_warnings)

@@ -60,20 +60,13 @@ void Replacement::step() const {
 
 void Replacement::clean_up(std::string_view manifest_bytes) {
     markers_.clear();
-    if (WorkDirectory work(place_); work.exists() && work.try_lock()) finish_earlier_deliveries(work);
+    if (WorkDirectory work(place_); work.exists() && work.try_lock())
+        work.recover([this] { step(); }, listener_.warn);
     manifest::Manifest staged;
     staged.name = manifest_.name;
     staged.total_size = manifest_.total_size;
     staged.info_hash_v1 = staging_hash_;
     remove_abandoned_staging(place_.directory, staged, manifest_bytes);
-}
-
-void Replacement::finish_earlier_deliveries(const WorkDirectory& work) const {
-    for (const Error& error : work.resume_deliveries([this] { step(); }))
-        listener_.warn(std::string("cannot finish an interrupted update: ") + error.what());
-    for (const WorkDirectory::Moved& moved : work.finish_deliveries([this] { step(); }))
-        listener_.warn(fmt::format("moved {} from an interrupted update to {}",
-                                   count_of(moved.entries, "path"), moved.to.string()));
 }
 
 void Replacement::survey(ScannedEntry scan) {
@@ -429,25 +422,13 @@ void Replacement::move_into_place(const WorkDirectory& work, const StagingFolder
     const fs::path staged = staging.content(manifest_.name);
     const PresentEntries incoming = complete_staged(staged, plan);
     FileSet record = record_;
-    FileSet disposable = keep_old_ ? FileSet() : survey_.disposable;
-    for (const auto& [path, entry] : listing_) {
-        if (!incoming[entry.number]) continue;
-        disposable.add(path, *incoming[entry.number]);
-        const auto& old = survey_.present[entry.number];
-        // The copy for NAME.old gets the time of its original.
-        if (!plan.replaces(path) && keep_old_ && entry.type != S_IFDIR) {
-            EntryStatus copy = *incoming[entry.number];
-            copy.stamp.modified_ns = old->stamp.modified_ns;
-            disposable.add(path, copy);
-        }
-        if (!plan.replaces(path)) continue;
-        record.add(path, *incoming[entry.number]);
-        if (old && !keep_old_) disposable.add(path, *old);
-    }
+    for (const auto& [path, entry] : listing_)
+        if (incoming[entry.number] && plan.replaces(path)) record.add(path, *incoming[entry.number]);
     // The record has both versions, so it is true whether or not the update happens.
     if (!manifest_.single_file) work.save_record(std::exchange(record, {}));
-    TreeUpdate update(work.begin_delivery(staged, std::exchange(disposable, {}), keep_old_), plan,
-                      [this] { step(); });
+    TreeUpdate update(
+        work.begin_delivery(staged, find_disposable(listing_, survey_, incoming, plan, keep_old_), keep_old_),
+        plan, [this] { step(); });
     // What stays must be private before files arrive in it, or the directory above it is opened.
     restrict_access(plan);
     if (sync) {
@@ -478,7 +459,7 @@ bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, cons
     }
     markers_ = {marker, staging.progress_marker()};
     const std::jthread watch = options.sync ? watch_flush(staging.folder(), listener_.step) : std::jthread();
-    finish_earlier_deliveries(work);
+    work.recover([this] { step(); }, listener_.warn);
     PresentEntries inspected = std::move(survey_.present);
     survey(ScannedEntry(destination_));
     const auto comparing = [this](const auto&) {
@@ -506,8 +487,7 @@ bool Replacement::deliver(const Manifest& manifest, StagingFolder& staging, cons
         if (entry.type == S_IFDIR || plan.changes_ctime_of(path)) refresh(path, entry);
         if (entry.type == S_IFDIR) apply_in_place(path, entry);
     }
-    for (const std::string& path : plan.merged) require_stored_renames(path_below(destination_, path));
-    require_stored_renames(place_.directory);
+    work.store_renames(plan);
     for (const WorkDirectory::Moved& moved : work.finish_deliveries([this] { step(); })) {
         if (moved.is_old_version) continue;
         changes_.moved += moved.entries;

@@ -109,7 +109,6 @@ class Replacement final : public DeliveryMethod {
     PresentEntries complete_staged(const std::filesystem::path& staged, const UpdatePlan& plan);
     void move_into_place(const WorkDirectory& work, const StagingFolder& staging, const UpdatePlan& plan,
                          bool sync);
-    void finish_earlier_deliveries(const WorkDirectory& work) const;
     /// Stores which entries are pushed and verified, unless another process holds the lock.
     void update_record(WorkDirectory& work, std::string_view manifest_bytes) const;
     void warn_about_immovable() const;

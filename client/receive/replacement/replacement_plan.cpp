@@ -39,4 +39,21 @@ UpdatePlan plan_replacement(const TreeListing& listing, const TreeSurvey& survey
     return plan_update(std::move(incoming), std::move(outgoing), survey.merged);
 }
 
+FileSet find_disposable(const TreeListing& listing, const TreeSurvey& survey, const PresentEntries& staged,
+                        const UpdatePlan& plan, bool keep_old) {
+    FileSet disposable = keep_old ? FileSet() : survey.disposable;
+    for (const auto& [path, entry] : listing) {
+        if (!staged[entry.number]) continue;
+        disposable.add(path, *staged[entry.number]);
+        const auto& old = survey.present[entry.number];
+        if (old && !keep_old && plan.replaces(path)) disposable.add(path, *old);
+        if (!old || !plan.keeps_old || plan.replaces(path) || entry.type == S_IFDIR) continue;
+        // The copy for NAME.old gets the time of its original.
+        EntryStatus copy = *staged[entry.number];
+        copy.stamp.modified_ns = old->stamp.modified_ns;
+        disposable.add(path, copy);
+    }
+    return disposable;
+}
+
 }  // namespace shoal::client

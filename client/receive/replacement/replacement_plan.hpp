@@ -11,4 +11,9 @@ namespace shoal::client {
 UpdatePlan plan_replacement(const TreeListing& listing, const TreeSurvey& survey,
                             const std::vector<bool>& staying);
 
+/// Returns the entries that may be deleted after that update, or after its failure: all that is `staged`,
+/// and unless `keep_old`, what it replaces.
+FileSet find_disposable(const TreeListing& listing, const TreeSurvey& survey, const PresentEntries& staged,
+                        const UpdatePlan& plan, bool keep_old);
+
 }  // namespace shoal::client

@@ -29,7 +29,7 @@ enum class ExtraFiles {
 };
 
 struct ReplacementRules {
-    Selection selection;
+    Selection selection{};
     ExtraFiles extra = ExtraFiles::kMove;
     /// The user chose the modes, so they may open a directory that holds files of the host.
     bool chosen_modes = false;
@@ -39,6 +39,8 @@ struct ReplacementRules {
     bool named_files = false;
     bool checksum = false;  ///< what earlier pushes verified is read again
     std::string source{};   ///< a digest of its path at the origin
+    /// Even ExtraFiles::kKeep deletes the files that the record has. A push never sets this.
+    bool deletes_recorded = false;
 };
 
 /// What a replacement did, or would do, apart from writing the new version. A directory counts as moved or

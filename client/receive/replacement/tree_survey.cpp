@@ -119,7 +119,9 @@ class Surveyor {
                         "is excluded, but a file of the source would replace its directory",
                         "move it away, or exclude that file too");
         }
-        if (can_stay && (rules_.extra == ExtraFiles::kKeep || is_reserved(path))) return keep(path);
+        const bool is_spared =
+            rules_.extra == ExtraFiles::kKeep && !(rules_.deletes_recorded && record_.contains(path, status));
+        if (can_stay && (is_spared || is_reserved(path))) return keep(path);
 
         if (type == S_IFREG) {
             survey_.reusable.push_back(path);

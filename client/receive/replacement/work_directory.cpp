@@ -9,12 +9,15 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
+#include "client/content/hard_links.hpp"
 #include "client/content/private_directory.hpp"
 #include "client/receive/update/directories.hpp"
 #include "common/base/digest.hpp"
 #include "common/base/error.hpp"
 #include "common/posix/file_io.hpp"
+#include "common/posix/lost_writes.hpp"
 #include "common/posix/rename.hpp"
+#include "common/text/units.hpp"
 #include "manifest/path_rules.hpp"
 
 namespace shoal::client {
@@ -50,6 +53,9 @@ std::uint64_t delete_disposable(const fs::path& root, const std::string& path, c
     const auto status = link_status(on_disk);
     if (!status) return errno == ENOENT ? 0 : 1;
     const bool deletes = disposable.contains(path, *status);
+    // This may be a second name of a delivered file, which must not look changed afterwards.
+    if (S_ISREG(status->st_mode) && status->st_nlink > 1)
+        return deletes && remove_hard_link(on_disk) == 0 ? 0 : 1;
     if (!S_ISDIR(status->st_mode)) return deletes && ::unlink(on_disk.c_str()) == 0 ? 0 : 1;
     const WritableDirectory writable(on_disk);
     // The second pass finds what appeared during the first.
@@ -131,24 +137,32 @@ UpdatePaths WorkDirectory::begin_delivery(const fs::path& staged, const FileSet&
     }
 }
 
-std::vector<Error> WorkDirectory::resume_deliveries(const std::function<void()>& step) const {
-    std::vector<Error> errors;
-    for (const std::string& name : names_in(path_)) {
-        UpdatePaths paths = update_paths_in(path_ / name, path_ / name, place_);
-        try {
-            TreeUpdate::resume(std::move(paths), step);
-        } catch (const Error& error) {
-            errors.push_back(error);
-        }
-    }
-    return errors;
+void WorkDirectory::store_renames(const UpdatePlan& plan) const {
+    for (const std::string& path : plan.merged) require_stored_renames(path_below(place_.root(), path));
+    require_stored_renames(place_.directory);
 }
 
-std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::function<void()>& step) const {
-    std::vector<Moved> moved;
+void WorkDirectory::recover(const std::function<void()>& step,
+                            const std::function<void(const std::string&)>& warn) const {
     for (const std::string& name : names_in(path_)) {
-        const fs::path delivery = path_ / name;
-        if (name == kLockName || name == kProgressName || ::unlink(delivery.c_str()) == 0)
+        try {
+            TreeUpdate::resume(update_paths_in(path_ / name, path_ / name, place_), step);
+        } catch (const Error& error) {
+            warn(std::string("cannot finish an interrupted update: ") + error.what());
+        }
+    }
+    for (const Moved& moved : finish_deliveries(step))
+        warn(fmt::format("moved {} from an interrupted update to {}", count_of(moved.entries, "path"),
+                         moved.to.string()));
+}
+
+std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::function<void()>& step,
+                                                                   const fs::path& name) const {
+    const fs::path base = name.empty() ? place_.directory / place_.name : name;
+    std::vector<Moved> moved;
+    for (const std::string& entry : names_in(path_)) {
+        const fs::path delivery = path_ / entry;
+        if (entry == kLockName || entry == kProgressName || ::unlink(delivery.c_str()) == 0)
             continue;  // a file is an unfinished record
         const UpdatePaths paths = update_paths_in(delivery, {}, place_);
         delete_all(paths.scratch);
@@ -166,9 +180,9 @@ std::vector<WorkDirectory::Moved> WorkDirectory::finish_deliveries(const std::fu
             if (tree == paths.transit && fs::is_directory(fs::symlink_status(tree)))
                 change_mode(tree, S_IRWXU);
             const WritableDirectory writable(tree);
-            moved.push_back(
-                {move_to_numbered_name(tree, (place_.directory / place_.name) += delivery.extension()),
-                 remaining, delivery.extension() == kOldSuffix});
+            moved.push_back({move_to_numbered_name(tree, fs::path(base) += delivery.extension()), remaining,
+                             delivery.extension() == kOldSuffix});
+            require_stored_renames(base.parent_path());
         }
         std::error_code still_open;  // a later call removes it
         if (is_gone(paths.old) && is_gone(paths.transit)) fs::remove_all(delivery, still_open);

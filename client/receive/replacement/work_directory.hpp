@@ -9,7 +9,6 @@
 #include "client/receive/replacement/place.hpp"
 #include "client/receive/staging/progress_marker.hpp"
 #include "client/receive/update/tree_update.hpp"
-#include "common/base/error.hpp"
 #include "common/posix/file_lock.hpp"
 
 namespace shoal::client {
@@ -17,7 +16,7 @@ namespace shoal::client {
 /// Returns DIR/.shoal-push-HASH, the FileSet of what pushes created at DIR/NAME.
 std::filesystem::path push_record_of(const Place& place);
 
-/// DIR/.shoal-push-HASH.work, which exists while DIR/NAME is being replaced:
+/// DIR/.shoal-push-HASH.work, which exists while any command replaces DIR/NAME:
 ///
 ///     lock                  held by the process that changes DIR/NAME or its record
 ///     progress              a ProgressMarker of that process
@@ -25,9 +24,7 @@ std::filesystem::path push_record_of(const Place& place);
 ///         disposable        a FileSet, written before anything moves
 ///         transit, old      see UpdatePaths
 ///         update/           the scratch directory of the TreeUpdate
-///     N.stand-ins.extra/    its stand-ins as `transit`, and the directories that are aside as `old`. Version
-///     0.3.0 takes
-///                           this for a delivery, and so deletes none of their files.
+///     N.stand-ins.extra/    its stand-ins as `transit`, and the directories that are aside as `old`
 ///
 /// Only the entries in `disposable` are ever deleted. So a file survives even if it was written during the
 /// delivery, and the same steps finish both a normal delivery and one that was killed. The functions throw
@@ -56,12 +53,16 @@ class WorkDirectory {
     /// @param keep_old  nothing is deleted from `old`, which becomes NAME.old
     [[nodiscard]] UpdatePaths begin_delivery(const std::filesystem::path& staged, const FileSet& disposable,
                                              bool keep_old) const;
-    /// Finishes the renames of deliveries that were killed. Returns the errors of those that cannot be
-    /// finished.
-    /// @param step  called for each entry
-    [[nodiscard]] std::vector<Error> resume_deliveries(const std::function<void()>& step) const;
+    /// Puts the renames of a delivery on stable storage.
+    void store_renames(const UpdatePlan& plan) const;
     /// Deletes what is disposable from all deliveries, and moves the rest beside the destination.
-    std::vector<Moved> finish_deliveries(const std::function<void()>& step) const;
+    /// @param step  called for each entry
+    /// @param name  that the rest is named after; empty: DIR/NAME
+    std::vector<Moved> finish_deliveries(const std::function<void()>& step,
+                                         const std::filesystem::path& name = {}) const;
+    /// Finishes the renames of deliveries that were killed, and then those deliveries.
+    void recover(const std::function<void()>& step,
+                 const std::function<void(const std::string&)>& warn) const;
 
   private:
     Place place_;

@@ -27,7 +27,7 @@ struct DeliveryOptions {
     std::string_view manifest_bytes{};
     /// The result of find_unchanged_files(), for a caller that must not wait for it; may be null.
     const UnchangedFiles* unchanged = nullptr;
-    UpdatePlan::Paths superseded{};  ///< for a repair; see plan_repair()
+    UpdatePlan::Paths superseded{};  ///< for a repair: the files of the torrent that loses this destination
     /// For a repair: nobody has written to the files since they were verified, so damaged ones are not kept.
     bool is_undisturbed = false;
     /// Entries that the manifest does not list move to this path with ".extra". Empty: the record decides.

@@ -5,28 +5,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <cstdint>
 #include <cstdio>
-#include <fstream>
 #include <mutex>
-#include <set>
-#include <sstream>
 #include <system_error>
 #include <thread>
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/hard_links.hpp"
 #include "client/content/private_directory.hpp"
+#include "client/receive/staging/delivery_note.hpp"
 #include "client/receive/staging/flush_watch.hpp"
-#include "client/receive/update/access.hpp"
 #include "client/receive/update/directories.hpp"
-#include "client/receive/update/repair.hpp"
-#include "client/receive/update/tree_update.hpp"
 #include "common/base/error.hpp"
 #include "common/base/log.hpp"
 #include "common/posix/list_directory.hpp"
@@ -45,8 +37,6 @@ constexpr const char* kDelivered = "..";  // where the session's folder leads th
 constexpr const char* kDelivery = "delivery";
 constexpr const char* kLock = "lock";
 constexpr const char* kNextLink = "at.next";
-constexpr const char* kReplaced = "replaced";  // by an update, or a delivery that could not swap
-constexpr const char* kUpdate = "update";
 constexpr std::size_t kHashDigits = 16;  // 64 bits: two torrents of one folder do not meet by chance
 
 bool is_folder(const fs::path& path) {
@@ -57,18 +47,6 @@ bool is_folder(const fs::path& path) {
 /// FAT and exFAT report EPERM, and FUSE and SMB one of the others.
 bool lacks_links(int reason) {
     return reason == EPERM || reason == ENOSYS || reason == ENOTSUP || reason == EIO;
-}
-
-/// Like make_directories, but not through links: what is below `root` stays below it.
-void make_folders_below(const fs::path& root, const fs::path& relative) {
-    fs::path folder = root;
-    for (const fs::path& element : relative) {
-        folder /= element;
-        if (!make_real_directory(folder)) {
-            throw Error(ExitCode::kFileSystem, folder.string(), "already exists and is not a directory",
-                        "move it away, or choose another directory");
-        }
-    }
 }
 
 std::optional<std::string> read_if_there(const fs::path& path) {
@@ -192,87 +170,31 @@ std::optional<std::string> StagingFolder::load_resume() const {
     return read_if_there(folder_ / "resume");
 }
 
-void StagingFolder::deliver(const std::string& name, OldContent old, Durable durable) {
-    if (is_there(target_ / name)) durable = Durable::kNow;
-    // Where nothing can be replaced, what is found after a kill is known by its place: here or there.
-    if (durable == Durable::kNow || old != OldContent::kRefuse) note_delivery(name, {}, old, durable);
-    rename_into_place(content(name), target_ / name, old);
-    point_session_folder(kDelivered);
+void StagingFolder::deliver(const std::string& name, const std::vector<std::string>& files, Durable durable) {
+    const fs::path place = target_ / name;
+    if (!files.empty()) durable = Durable::kNow;
+    // Without a note, what is found after a kill is known by its place: here or there.
+    if (durable == Durable::kNow) {
+        plain_ = false;
+        DeliveryNote{inode_of(content(name)), files}.save(folder_ / kDelivery);
+    }
+    if (const int reason = rename_to_free_name(content(name), place))
+        throw file_error(place.string(), reason);
+    follow_delivery(name, files.empty());
     if (durable == Durable::kNow) require_stored_renames(target_);
 }
 
-UpdatePaths StagingFolder::update_paths(const std::string& name) const {
-    const fs::path scratch = folder_ / kUpdate;
-    return {content(name),         target_ / name,    content(name), folder_ / kReplaced,
-            scratch / "stand-ins", scratch / "aside", scratch};
+void StagingFolder::deliver(const std::string& name, const std::vector<std::string>& files,
+                            const UpdatePlan& plan, const std::function<void()>& renames) {
+    plain_ = false;
+    DeliveryNote{0, files, order_steps(plan, content(name), target_ / name)}.save(folder_ / kDelivery);
+    renames();
+    follow_delivery(name, files.empty());
 }
 
-void StagingFolder::update(const std::string& name, const UpdatePlan& plan) {
-    const OldContent old = plan.keeps_old ? OldContent::kKeep : OldContent::kRemove;
-    const UpdatePaths paths = update_paths(name);
-    // An earlier update may have been neither finished nor undone.
-    for (const fs::path& left : {paths.old, paths.aside})
-        if (plan.keeps_old && is_there(left)) keep(left, paths.live);
-    for (const fs::path& left : {paths.old, paths.scratch}) delete_all(left);
-    note_delivery(name, {}, old);
-    TreeUpdate(paths, plan, [] {}).run(true);
-    point_session_folder(kDelivered);
-    for (const std::string& path : plan.merged) require_stored_renames(path_below(paths.live, path));
-    require_stored_renames(target_);
-    finish_update(name, old);
-    // Deleting a link to a delivered file sets its ctime, which must happen before that is recorded.
-    unlink_files(content(name));
-}
-
-void StagingFolder::keep_stray_files(const std::string& name) const {
-    const UpdatePaths paths = update_paths(name);
-    for (const fs::path& left : {paths.stand_ins, paths.aside})
-        if (is_there(left))
-            log::warning("moved aside what was written during an update",
-                         {{"to", move_to_extra(left, paths.live).string()}});
-}
-
-void StagingFolder::finish_update(const std::string& name, OldContent old) {
-    // Once the note has the final inode, this directory would be taken for the old version.
-    if (old == OldContent::kKeep) delete_all(content(name));
-    note_delivery(name, {}, old, Durable::kNow, {""});
-    if (old != OldContent::kKeep || !is_there(folder_ / kReplaced)) return;
-    const WritableDirectory writable(folder_ / kReplaced);
-    keep(folder_ / kReplaced, target_ / name);
-    require_stored_renames(target_);
-}
-
-void StagingFolder::deliver_files(const std::string& name, const std::vector<std::string>& files,
-                                  OldContent old, const UnchangedFiles& unchanged,
-                                  const std::function<void()>& before_renames) {
-    const fs::path from = content(name);
-    const fs::path to = target_ / name;
-    UpdatePlan::Paths staying;
-    for (const std::string& file : files)
-        if (unchanged.contains(file) && can_stay(from, to, file, unchanged)) staying.insert(file);
-    const bool one_by_one = is_folder(to);
-    if (one_by_one) {
-        for (const std::string& file : files) {
-            make_folders_below(to, fs::path(file).parent_path());
-            if (!staying.contains(file)) adopt_access(from, to, {file});
-        }
-        if (before_renames) before_renames();
-    }
-    note_delivery(name, files, old, Durable::kNow, staying);
-    if (one_by_one) {
-        for (const std::string& file : files)
-            if (!staying.contains(file)) rename_into_place(from / file, to / file, old);
-    } else {
-        rename_into_place(from, to, old);
-    }
-    // What is left is empty folders, or what was replaced.
-    delete_all(from);
-    if (const int reason = serve_from(name, name)) throw file_error(from.string(), reason);
-    std::set<fs::path> directories{target_};
-    for (const std::string& file : files)
-        for (fs::path above = (to / file).parent_path(); directories.insert(above).second;)
-            above = above.parent_path();
-    for (const fs::path& directory : directories) require_stored_renames(directory);
+void StagingFolder::follow_delivery(const std::string& name, bool whole) {
+    if (whole) return point_session_folder(kDelivered);
+    if (const int reason = serve_from(name, name)) throw file_error(content(name).string(), reason);
 }
 
 int StagingFolder::serve_from(const std::string& name, const std::string& final_name) const {
@@ -282,138 +204,25 @@ int StagingFolder::serve_from(const std::string& name, const std::string& final_
     return 0;
 }
 
-void StagingFolder::rename_into_place(const fs::path& from, const fs::path& to, OldContent old) const {
-    if (old == OldContent::kRefuse || !is_there(to)) {
-        if (const int reason = rename_to_free_name(from, to)) throw file_error(to.string(), reason);
-        return;
-    }
-    // Swapped rather than removed first: there is never a moment without either.
-    int reason = exchange_names(from, to);
-    if (reason == 0 && old == OldContent::kKeep) keep(from, to);
-    if (reason == ENOTSUP && old == OldContent::kKeep) {
-        // Not by way of the hidden folder, which the run after a kill would delete with all that is in it.
-        const fs::path kept = keep(to, to);
-        reason = rename_to_free_name(from, to);
-        if (reason != 0) move_to_free_name(kept, to);
-    } else if (reason == ENOTSUP) {
-        reason = replace_in_steps(from, to, folder_ / kReplaced);
-    }
-    if (reason != 0) throw file_error(to.string(), reason);
-}
-
-fs::path StagingFolder::keep(const fs::path& replaced, const fs::path& place) const {
-    return move_to_numbered_name(replaced, place.string() + ".old");
-}
-
-/// "INODE OLD" of the content, then a line "INODE PATH" for each file that is delivered alone.
-struct StagingFolder::Note {
-    std::uint64_t inode = 0;
-    OldContent old = OldContent::kRefuse;
-    std::vector<std::pair<std::uint64_t, std::string>> files;
-};
-
-void StagingFolder::note_delivery(const std::string& name, const std::vector<std::string>& files,
-                                  OldContent old, Durable durable, const UpdatePlan::Paths& staying) {
-    plain_ = false;
-    const auto final_inode = [&](const std::string& path) {
-        return inode_of(text_below(staying.contains(path) ? target_ / name : content(name), path));
-    };
-    std::string note = fmt::format("{} {}", final_inode(""), static_cast<int>(old));
-    for (const std::string& file : files) note += fmt::format("\n{} {}", final_inode(file), file);
-    if (durable == Durable::kNow) return write_file_atomically(folder_ / kDelivery, note, Overwrite::kYes);
-    const fs::path next = folder_ / "delivery.next";
-    std::ofstream file(next);
-    file << note;
-    file.close();
-    if (!file) throw file_error(next.string(), errno);
-    if (::rename(next.c_str(), (folder_ / kDelivery).c_str()) != 0) throw file_error(next.string(), errno);
-}
-
-std::optional<StagingFolder::Note> StagingFolder::read_note() const {
-    const auto text = read_if_there(folder_ / kDelivery);
-    if (!text) return std::nullopt;
-    std::istringstream lines(*text);
-    Note note;
-    int old = 0;
-    lines >> note.inode >> old;
-    if (old >= static_cast<int>(OldContent::kRefuse) && old <= static_cast<int>(OldContent::kKeep))
-        note.old = static_cast<OldContent>(old);
-    std::string rest;
-    std::getline(lines, rest);
-    std::uint64_t inode = 0;
-    while (lines >> inode && lines.get() == ' ' && std::getline(lines, rest))
-        note.files.emplace_back(inode, rest);
-    return note;
-}
-
 bool StagingFolder::has_begun_delivery() const {
     return !plain_ && is_there(folder_ / kDelivery);
 }
 
 std::vector<std::string> StagingFolder::noted_files() const {
-    std::vector<std::string> files;
-    const auto note = read_note();
-    for (std::size_t i = 0; note && i < note->files.size(); ++i) files.push_back(note->files[i].second);
-    return files;
+    return DeliveryNote::load(folder_ / kDelivery).value_or(DeliveryNote()).files;
 }
 
 StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) {
     if (plain_ && link_ == kContent) return Delivery::kNone;
-    const auto note = read_note();
+    const auto note = DeliveryNote::load(folder_ / kDelivery);
     const fs::path place = target_ / name;
     // Without rename flags a file has both names for a moment: see rename_to_free_name().
     if (is_same_inode(content(name), place) && fs::is_regular_file(fs::symlink_status(place)) &&
         ::unlink(content(name).c_str()) == 0 && !note)
         return Delivery::kOver;
     if (!note) return leads_to_target() && is_there(place) ? Delivery::kOver : Delivery::kNone;
-    if (note->inode != 0 && inode_of(place) == note->inode) {
-        if (note->old == OldContent::kKeep) {
-            for (const fs::path& replaced : {content(name), folder_ / kReplaced})
-                if (is_there(replaced) && !fs::is_symlink(replaced)) keep(replaced, place);
-        }
-        return Delivery::kOver;
-    }
-    if (!note->files.empty()) return finish_files(name, *note);
-    try {
-        if (!is_there(folder_ / kUpdate) || !try_lock() || !TreeUpdate::resume(update_paths(name), [] {}))
-            return Delivery::kBegun;
-        finish_update(name, note->old);
-    } catch (const Error& error) {
-        log::warning("cannot finish an interrupted update", {{"why", error.what()}});
-        return Delivery::kBegun;
-    }
-    return Delivery::kOver;
-}
-
-StagingFolder::Delivery StagingFolder::finish_files(const std::string& name, const Note& note) {
-    const fs::path to = target_ / name;
-    const auto delivered = [&](const auto& file) {
-        return file.first != 0 && inode_of(to / file.second) == file.first;
-    };
-    const fs::path link = content(name);
-    // The link is made when all of them are in their places.
-    if (fs::is_symlink(link))
-        return std::all_of(note.files.begin(), note.files.end(), delivered) ? Delivery::kOver
-                                                                            : Delivery::kBegun;
-    try {
-        open();  // nobody else is at it
-        for (const auto& file : note.files) {
-            const fs::path from = link / file.second;
-            const fs::path place = to / file.second;
-            if (!delivered(file)) {
-                if (file.first == 0 || inode_of(from) != file.first) return Delivery::kBegun;
-                make_folders_below(to, fs::path(file.second).parent_path());
-                rename_into_place(from, place, note.old);
-            } else if (note.old == OldContent::kKeep) {
-                for (const fs::path& replaced : {from, folder_ / kReplaced})
-                    if (is_there(replaced)) keep(replaced, place);
-            }
-        }
-        sync_folder(to);
-    } catch (const Error&) {
-        return Delivery::kBegun;
-    }
-    return Delivery::kOver;
+    if (note->legacy && try_lock()) finish_legacy_delivery(*note, folder_, place);
+    return note->is_done(place) ? Delivery::kOver : Delivery::kBegun;
 }
 
 void StagingFolder::deliver_rest(const std::string& name) const {
@@ -441,10 +250,8 @@ void StagingFolder::remove() {
     // Nothing else is left of most deliveries. A walk through the folder takes five times as many system
     // calls.
     if (::rmdir((folder_ / kContent).c_str()) != 0 || !plain_) {
-        for (const char* tree : {kContent, kReplaced, kUpdate}) delete_all(folder_ / tree);
-        // A failure is reported below.
         for (const std::string& name : names_in(folder_))
-            if (name != kDelivery && name != kLock) fs::remove_all(folder_ / name, error);
+            if (name != kDelivery && name != kLock) delete_all(folder_ / name);
         // The note goes last: after a kill in here it tells that all was delivered.
         ::unlink((folder_ / kDelivery).c_str());
     }

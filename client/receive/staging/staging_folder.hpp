@@ -8,27 +8,18 @@
 #include <vector>
 
 #include "client/receive/staging/progress_marker.hpp"
-#include "client/receive/update/tree_comparison.hpp"
+#include "client/receive/update/update_plan.hpp"
 #include "common/posix/file_io.hpp"
 #include "common/posix/file_lock.hpp"
 #include "common/posix/link_file.hpp"
 
 namespace shoal::client {
 
-struct UpdatePaths;
-
-/// What becomes of other content that has the name already.
-enum class OldContent {
-    kRefuse,  ///< it stays, and nothing is delivered
-    kRemove,
-    kKeep,  ///< it stays beside the new one as NAME.old, or NAME.old.2 where there is one already, and so on
-};
-
 /// When a delivery is on stable storage.
 enum class Durable {
     kNow,
     /// With what its caller makes durable next. Until then a failure of the power may undo it; never half of
-    /// it. Only where nothing has the name yet: what replaces other content is durable at once.
+    /// it.
     kLater,
 };
 
@@ -38,10 +29,7 @@ enum class Durable {
 ///     manifest       the .torrent, so that a magnet's download goes on without its peers
 ///     resume         a ResumeRecord
 ///     lock           held by the process that downloads
-///     delivery       written before anything can be replaced: which inodes are on their way
-///     update/        the scratch directory and stand-ins of a TreeUpdate
-///     extra          the empty directories that are about to become NAME.extra
-///     replaced       the old version, unless that was exchanged with content/NAME
+///     delivery       a DeliveryNote, written before anything is renamed
 ///     at             a link to where NAME is: to content/, and after delivery to TARGET
 ///     at.next        what becomes that link next
 ///     .shoal-link    replaces both on a file system without symbolic links; see link_file.hpp
@@ -80,8 +68,6 @@ class StagingFolder {
     [[nodiscard]] std::filesystem::path content_folder() const { return folder_.filename() / "content"; }
     [[nodiscard]] std::filesystem::path content(const std::string& name) const;
 
-    [[nodiscard]] std::filesystem::path next_extra() const { return folder_ / "extra"; }
-
     [[nodiscard]] ProgressMarker progress_marker() const { return ProgressMarker(folder_ / "progress"); }
 
     void save_manifest(std::string_view bytes);
@@ -89,22 +75,19 @@ class StagingFolder {
     void save_resume(std::string_view bytes);
     [[nodiscard]] std::optional<std::string> load_resume() const;
 
-    /// Puts content/NAME at its final place in one step: whoever opens the place finds the old content or the
-    /// new one, and never a mixture or nothing (where two names cannot be exchanged there is a moment with
-    /// neither). Throws Error (kFileSystem), also where there is something and `old` is kRefuse.
-    void deliver(const std::string& name, OldContent old, Durable durable = Durable::kNow);
-    /// The same for a directory NAME that stays; see TreeUpdate. With `plan.keeps_old`, its old version
-    /// becomes NAME.old.
-    void update(const std::string& name, const UpdatePlan& plan);
-    /// Moves what other programs wrote to a stand-in during an update() to NAME.extra.
-    void keep_stray_files(const std::string& name) const;
-    /// How far a deliver(), update() or deliver_files() came whose process was killed. What is left to do of
-    /// it is done where that can be (kOver).
+    /// Renames content/NAME to its final path, which must be free. Throws Error (kFileSystem).
+    /// @param files  all that it has, if those are only some files of the torrent
+    void deliver(const std::string& name, const std::vector<std::string>& files = {},
+                 Durable durable = Durable::kNow);
+    /// The same for existing content, which `renames` changes as planned.
+    void deliver(const std::string& name, const std::vector<std::string>& files, const UpdatePlan& plan,
+                 const std::function<void()>& renames);
+    /// How far a deliver() came whose process was killed. Its renames must have been resumed.
     enum class Delivery { kNone, kBegun, kOver };
     Delivery finish_delivery(const std::string& name);
     /// If so, content/NAME may hold files of the version that is being replaced.
     [[nodiscard]] bool has_begun_delivery() const;
-    /// What the last deliver_files() was called with; empty also where it was deliver(), or none.
+    /// The `files` of the last deliver().
     [[nodiscard]] std::vector<std::string> noted_files() const;
     /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
     /// @param staying      an existing directory from which the delivery keeps files; may be empty
@@ -112,14 +95,6 @@ class StagingFolder {
     void sync(const std::filesystem::path& staying, const std::function<void()>& on_progress = nullptr) const;
     /// Has been open since before the content was written; see flush_written().
     [[nodiscard]] int descriptor() const { return lock_.descriptor(); }
-    /// The same for some files of the folder NAME, which keep coming from here to the session as well as what
-    /// its pieces hold of others. Where there is a folder NAME already the files are put into it one by one;
-    /// throws Error (kFileSystem) also where a link in it would lead them elsewhere.
-    /// @param unchanged       existing files that need not be replaced
-    /// @param before_renames  is called for an existing NAME, once that has the directories of all files
-    void deliver_files(const std::string& name, const std::vector<std::string>& files, OldContent old,
-                       const UnchangedFiles& unchanged = {},
-                       const std::function<void()>& before_renames = nullptr);
     /// Lets the session find content/NAME after it has moved to TARGET/`final_name`. Returns 0 or errno.
     [[nodiscard]] int serve_from(const std::string& name, const std::string& final_name) const;
     /// After a delivery whose process was killed: moves what the session keeps beside NAME into the target,
@@ -136,19 +111,8 @@ class StagingFolder {
     [[nodiscard]] bool has_lost_lock() const;
     /// False where it is not there, or another run has it.
     bool open_if_free();
-    void rename_into_place(const std::filesystem::path& from, const std::filesystem::path& to,
-                           OldContent old) const;
-    /// @return its new name
-    std::filesystem::path keep(const std::filesystem::path& replaced,
-                               const std::filesystem::path& place) const;
-    struct Note;
-    [[nodiscard]] std::optional<Note> read_note() const;
-    void note_delivery(const std::string& name, const std::vector<std::string>& files, OldContent old,
-                       Durable durable = Durable::kNow, const UpdatePlan::Paths& staying = {});
-    Delivery finish_files(const std::string& name, const Note& note);
-    [[nodiscard]] UpdatePaths update_paths(const std::string& name) const;
-    /// Records that the renames of an update are over, and keeps the old version if `old` says so.
-    void finish_update(const std::string& name, OldContent old);
+    /// @param whole  otherwise the session goes on using this directory for the pieces of other files
+    void follow_delivery(const std::string& name, bool whole);
     void point_session_folder(const char* to);
     [[nodiscard]] bool leads_to_target() const;
 

@@ -226,4 +226,10 @@ void copy_attributes(const fs::path& original, const fs::path& copy) {
     require_no_storage_error(copy, ::utimensat(AT_FDCWD, copy.c_str(), times.data(), AT_SYMLINK_NOFOLLOW));
 }
 
+void copy_directories(const fs::path& root, const UpdatePlan::Paths& paths, const fs::path& to) {
+    for (const std::string& path : paths) create_directory_for(path_below(root, path), path_below(to, path));
+    for (auto path = paths.rbegin(); path != paths.rend(); ++path)
+        copy_attributes(path_below(root, *path), path_below(to, *path));
+}
+
 }  // namespace shoal::client

@@ -28,6 +28,11 @@ std::vector<std::string> adopt_access(const std::filesystem::path& staged, const
 /// Creates a private directory, which copy_attributes() can make like the directory `original`.
 void create_directory_for(const std::filesystem::path& original, const std::filesystem::path& path);
 
+/// Creates these directories of `root` below `to`, with their attributes, so that what moves into them does
+/// not become readable for more users.
+void copy_directories(const std::filesystem::path& root, const UpdatePlan::Paths& paths,
+                      const std::filesystem::path& to);
+
 /// Gives `copy` the owner, group, extended attributes, mode and times of `original`, if that still exists.
 void copy_attributes(const std::filesystem::path& original, const std::filesystem::path& copy);
 

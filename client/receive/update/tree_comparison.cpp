@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <fstream>
 #include <system_error>
-#include <utility>
-#include <vector>
 
 #include "client/content/hard_links.hpp"
 #include "client/receive/update/directories.hpp"
@@ -53,41 +51,6 @@ UnchangedFiles find_unchanged_files(const manifest::Manifest& manifest, const fs
         done += file.size;
     }
     return unchanged;
-}
-
-bool can_stay(const fs::path& staged, const fs::path& live, const std::string& path,
-              const UnchangedFiles& unchanged) {
-    const std::string existing = text_below(live, path);
-    const auto wanted = link_status(text_below(staged, path));
-    const auto found = link_status(existing);
-    if (!wanted || !found || (wanted->st_mode & S_IFMT) != (found->st_mode & S_IFMT)) return false;
-    if (S_ISDIR(found->st_mode)) return may_keep_directory(existing);
-    if (std::error_code error; S_ISLNK(found->st_mode))
-        return fs::read_symlink(existing, error).native() == fs::read_symlink(staged / path, error).native();
-    if (((wanted->st_mode ^ found->st_mode) & S_IXUSR) != 0 || wanted->st_size != found->st_size)
-        return false;
-    const auto compared = unchanged.find(path);
-    return found->st_size == 0 ||
-           (compared != unchanged.end() && compared->second == content_stamp(existing));
-}
-
-UpdatePlan plan_exact_update(const fs::path& staged, const fs::path& live, const UnchangedFiles& unchanged) {
-    UpdatePlan::Paths incoming;
-    UpdatePlan::Paths outgoing;
-    for (std::vector<std::string> pending{""}; !pending.empty();) {
-        const std::string path = std::move(pending.back());
-        pending.pop_back();
-        if (!can_stay(staged, live, path, unchanged)) {
-            incoming.insert(path);
-        } else if (const fs::path directory = path_below(staged, path);
-                   fs::is_directory(fs::symlink_status(directory))) {
-            const std::vector<std::string> names = names_in(directory);
-            for (const std::string& name : names) pending.push_back(child_of(path, name));
-            for (const std::string& name : names_in(path_below(live, path)))
-                if (!std::ranges::binary_search(names, name)) outgoing.insert(child_of(path, name));
-        }
-    }
-    return plan_update(std::move(incoming), std::move(outgoing));
 }
 
 }  // namespace shoal::client

@@ -4,7 +4,6 @@
 #include <map>
 #include <string>
 
-#include "client/receive/update/update_plan.hpp"
 #include "common/posix/file_stamp.hpp"
 #include "manifest/create.hpp"
 
@@ -23,14 +22,5 @@ bool have_equal_bytes(const std::filesystem::path& one, const std::filesystem::p
 UnchangedFiles find_unchanged_files(const manifest::Manifest& manifest, const std::filesystem::path& staged,
                                     const std::filesystem::path& live,
                                     const manifest::CreateProgressFunction& progress);
-
-/// Returns whether the existing entry can stay: it has the staged one's type, and its link text or its bytes
-/// and executable bit. The entries of a directory do not count.
-bool can_stay(const std::filesystem::path& staged, const std::filesystem::path& live, const std::string& path,
-              const UnchangedFiles& unchanged);
-
-/// Plans the update that makes `live` equal to `staged`.
-UpdatePlan plan_exact_update(const std::filesystem::path& staged, const std::filesystem::path& live,
-                             const UnchangedFiles& unchanged);
 
 }  // namespace shoal::client

@@ -48,12 +48,7 @@ TreeUpdate::TreeUpdate(UpdatePaths paths, const UpdatePlan& plan, Step step)
     steps_ = order_steps(plan, paths_.staged, paths_.live);
     if (plan.merged.empty()) return;
     make_private_directory(paths_.scratch);
-    // What moves to the old version must not become readable for more users.
-    const fs::path old = paths_.scratch / kNextOldName;
-    for (const std::string& path : plan.merged)
-        create_directory_for(path_below(paths_.live, path), path_below(old, path));
-    for (auto path = plan.merged.rbegin(); path != plan.merged.rend(); ++path)
-        copy_attributes(path_below(paths_.live, *path), path_below(old, *path));
+    copy_directories(paths_.live, plan.merged, paths_.scratch / kNextOldName);
     for (const UpdateStep& one : steps_) {
         if (one.kind != StepKind::kCopy) continue;
         step_();

@@ -20,10 +20,6 @@ bool lacks_rename_flags(int error_number) {
     return error_number == EINVAL || error_number == ENOSYS || error_number == ENOTSUP;
 }
 
-int plain_rename(const fs::path& from, const fs::path& to) {
-    return ::rename(from.c_str(), to.c_str()) == 0 ? 0 : errno;
-}
-
 /// overlayfs answers EXDEV for a directory of a lower layer.
 bool is_unmovable_directory(const fs::path& path, int rename_error) {
     std::error_code ignored;
@@ -93,28 +89,6 @@ int exchange_names(const fs::path& one, const fs::path& other) {
     if (::renameat2(AT_FDCWD, one.c_str(), AT_FDCWD, other.c_str(), RENAME_EXCHANGE) == 0) return 0;
     const int reason = errno;
     return lacks_rename_flags(reason) || is_unmovable_directory(other, reason) ? ENOTSUP : reason;
-}
-
-int replace_in_steps(const fs::path& from, const fs::path& to, const fs::path& discarded) {
-    std::error_code error;
-    fs::remove_all(discarded, error);
-    if (error) return error.value();
-    int reason = plain_rename(to, discarded);
-    if (reason == 0) {
-        reason = plain_rename(from, to);
-        if (reason != 0) rename_to_free_name(discarded, to);
-        return reason;
-    }
-    if (!is_unmovable_directory(to, reason)) return reason;
-    // EXDEV may also mean another mount, or that `from` cannot be renamed either. A trial tells.
-    const fs::path trial = to / ".shoal-replacement";
-    fs::remove_all(trial, error);
-    reason = plain_rename(from, trial);
-    if (reason == 0) reason = plain_rename(trial, from);
-    if (reason != 0) return reason;
-    // Moving the files aside would copy all of them into the upper layer.
-    fs::remove_all(to, error);
-    return error ? error.value() : plain_rename(from, to);
 }
 
 }  // namespace shoal

@@ -27,10 +27,4 @@ std::filesystem::path move_to_numbered_name(const std::filesystem::path& from,
 /// Swaps two names atomically. ENOTSUP where the file system cannot; nothing has changed then.
 int exchange_names(const std::filesystem::path& one, const std::filesystem::path& other);
 
-/// Puts `from` in the place of the file or directory `to` in two steps, for where exchange_names() cannot.
-/// The old content moves to `discarded`, for the caller to delete, and moves back if the second step fails. A
-/// directory that cannot be renamed is deleted instead, once `from` is known to be able to take its place.
-int replace_in_steps(const std::filesystem::path& from, const std::filesystem::path& to,
-                     const std::filesystem::path& discarded);
-
 }  // namespace shoal

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "client/content/verified_note.hpp"
+#include "client/receive/replacement/work_directory.hpp"
 #include "client/receive/stored_destination.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -90,7 +91,7 @@ TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
     write(staged("b"), "3");
     destination.allow_repair();
     ASSERT_TRUE(destination.deliver(parsed, {}));
-    write(destination.staging().folder() / "update/stand-ins/result", "r");
+    write((push_record_of({folder / "to", "show"}) += ".work") / "1.stand-ins.extra/transit/result", "r");
 
     // The process is killed here, and the next one has the stored record.
     destination.exchange_staging();
@@ -133,6 +134,57 @@ TEST_F(DestinationTest, ReplacesOtherContentOnlyWithPermission) {
     destination.commit();
     EXPECT_EQ(destination.compare_tree(parsed, manifest::Match::kExact), "");
     EXPECT_FALSE(record.may_replace()) << "the permission is for one delivery";
+}
+
+TEST_F(DestinationTest, KeepsAFileThatAppearsDuringAReplacement) {
+    write(destination.path() / "gone", "x");
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    destination.allow_replacing();
+    ASSERT_TRUE(
+        destination.deliver(parsed, {.before_rename = [&] { write(destination.path() / "b", "yz"); }}));
+    EXPECT_EQ(destination.compare_tree(parsed, manifest::Match::kExact), "");
+    EXPECT_THAT(names_in(folder / "to/show.extra"), testing::ElementsAre("b"));
+    EXPECT_EQ(fs::file_size(folder / "to/show.extra/b"), 2 * kPieceSize);
+}
+
+TEST_F(DestinationTest, ReplacesAFileByADirectoryAndKeepsItUnderTheNextFreeName) {
+    write(destination.path(), "x");
+    write(folder / "to/show.old", "yz");
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    destination.allow_replacing();
+    ASSERT_TRUE(destination.deliver(parsed, {.keep_old = true}));
+    EXPECT_EQ(fs::file_size(folder / "to/show/a"), 2 * kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "to/show.old"), 2 * kPieceSize);
+    EXPECT_EQ(fs::file_size(folder / "to/show.old.2"), kPieceSize);
+}
+
+TEST_F(DestinationTest, ReplacesSelectedFilesOnlyWithPermissionAndLeavesTheOthers) {
+    record.file_choices = {0, kUnwanted};
+    write(destination.path() / "a", "x");
+    write(destination.path() / "b", "xyz");
+    write(staged("a"), "12");
+    write(staged("b"), "3");
+    EXPECT_THROW(destination.deliver(parsed, {}), Error);
+    EXPECT_EQ(fs::file_size(destination.path() / "a"), kPieceSize);
+    destination.allow_replacing();
+    ASSERT_TRUE(destination.deliver(parsed, {.keep_old = true}));
+    EXPECT_EQ(fs::file_size(destination.path() / "a"), 2 * kPieceSize);
+    EXPECT_EQ(fs::file_size(destination.path() / "b"), 3 * kPieceSize);
+    EXPECT_EQ(fs::file_size(destination.staging().session_folder() / "show/a"), 2 * kPieceSize);
+    EXPECT_THAT(names_in(folder / "to/show.old"), testing::ElementsAre("a"));
+}
+
+TEST_F(DestinationTest, DeliversNoSelectedFileThroughALink) {
+    record.file_choices = {0, kUnwanted};
+    fs::create_directory(folder / "elsewhere");
+    fs::create_directory_symlink(folder / "elsewhere", destination.path());
+    write(staged("a"), "12");
+    destination.allow_replacing();
+    ASSERT_TRUE(destination.deliver(parsed, {}));
+    EXPECT_TRUE(fs::is_empty(folder / "elsewhere"));
+    EXPECT_TRUE(fs::is_symlink(folder / "to/show.extra"));
 }
 
 TEST_F(DestinationTest, AwaitsAndDeliversFilesThatAreSelectedLater) {

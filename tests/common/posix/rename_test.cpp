@@ -23,22 +23,5 @@ TEST(Rename, ToAFreeNameReplacesNothing) {
     EXPECT_FALSE(std::filesystem::exists(folder / "new"));
 }
 
-TEST(Rename, InStepsPutsTheOldContentBackWhereTheNewCannotMove) {
-    const test::TemporaryFolder folder;
-    write_file_atomically(folder / "place", "old", Overwrite::kNo);
-    EXPECT_EQ(replace_in_steps(folder / "missing", folder / "place", folder / "discarded"), ENOENT);
-    EXPECT_EQ(read_file(folder / "place", 3), "old");
-}
-
-TEST(Rename, InStepsClearsWhatAnEarlierReplacementDiscarded) {
-    const test::TemporaryFolder folder;
-    std::filesystem::create_directories(folder / "discarded/earlier");
-    write_file_atomically(folder / "new", "new", Overwrite::kNo);
-    write_file_atomically(folder / "place", "old", Overwrite::kNo);
-    EXPECT_EQ(replace_in_steps(folder / "new", folder / "place", folder / "discarded"), 0);
-    EXPECT_EQ(read_file(folder / "place", 3), "new");
-    EXPECT_EQ(read_file(folder / "discarded", 3), "old");
-}
-
 }  // namespace
 }  // namespace shoal

@@ -53,6 +53,15 @@ class GetFromStore(ProgramTest):
     def test_a_repository(self):
         self.check_later_runs("hf://org/llm")
 
+    def test_a_program_that_works_in_the_directory_sees_the_update(self):
+        self.get("s3://models/llm/")
+        directory = os.open(self.place, os.O_DIRECTORY)
+        self.addCleanup(os.close, directory)
+        self.upload({"sub/config": b"[ ]", "weights": self.files["weights"], "new": b"n"})
+        self.get("s3://models/llm/", "--force")
+        self.assertEqual(sorted(os.listdir(directory)), ["new", "sub", "weights"])
+        self.assertEqual(read_files(self.place), self.files)
+
     def test_one_file_and_a_selection(self):
         self.get("s3://models/llm/weights")
         self.assertEqual((self.folder / "out/weights").read_bytes(), self.files["weights"])

@@ -3,10 +3,13 @@
 #include <gtest/gtest.h>
 #include <sys/sysmacros.h>
 
+#include <format>
 #include <fstream>
 
 #include "client/receive/staging/flush_watch.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
+#include "common/posix/rename.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace shoal::client {
@@ -82,7 +85,7 @@ TEST(StagingFolder, DeliversAFileAndKeepsItInSightOfTheSession) {
     write(staging.content("file"), "content");
     EXPECT_EQ(read(staging.session_folder() / "file"), "content");
     staging.sync({});
-    staging.deliver("file", OldContent::kRefuse);
+    staging.deliver("file");
     EXPECT_EQ(read(target / "file"), "content");
     EXPECT_EQ(read(staging.session_folder() / "file"), "content");
     staging.remove();
@@ -95,47 +98,20 @@ TEST(StagingFolder, DeliversAFolder) {
     StagingFolder staging(target.path(), kHash);
     staging.open();
     write(staging.content("folder") / "a/b", "content");
-    staging.deliver("folder", OldContent::kRefuse);
+    staging.deliver("folder");
     staging.remove();
     EXPECT_EQ(read(target / "folder/a/b"), "content");
 }
 
-TEST(StagingFolder, ReplacesNothingUnlessAsked) {
+TEST(StagingFolder, ReplacesNothingWithoutAPlan) {
     const test::TemporaryFolder target;
     StagingFolder staging(target.path(), kHash);
     staging.open();
     write(staging.content("name"), "new");
     write(target / "name", "old");
-    EXPECT_THROW(staging.deliver("name", OldContent::kRefuse), Error);
+    EXPECT_THROW(staging.deliver("name"), Error);
     EXPECT_EQ(read(target / "name"), "old");
     EXPECT_EQ(read(staging.content("name")), "new");
-    staging.deliver("name", OldContent::kRemove);
-    EXPECT_EQ(read(target / "name"), "new");
-}
-
-TEST(StagingFolder, KeepsWhatItReplacesUnderTheNextFreeName) {
-    const test::TemporaryFolder target;
-    for (const char* version : {"1", "2", "3"}) {
-        StagingFolder staging(target.path(), kHash);
-        staging.open();
-        write(staging.content("name"), version);
-        staging.deliver("name", OldContent::kKeep);
-        staging.remove();
-    }
-    EXPECT_EQ(read(target / "name"), "3");
-    EXPECT_EQ(read(target / "name.old"), "1");
-    EXPECT_EQ(read(target / "name.old.2"), "2");
-}
-
-TEST(StagingFolder, KeepsSomeFilesThatItReplaces) {
-    const test::TemporaryFolder target;
-    write(target / "set/one", "mine");
-    StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("set") / "one", "1");
-    staging.deliver_files("set", {"one"}, OldContent::kKeep);
-    EXPECT_EQ(read(target / "set/one"), "1");
-    EXPECT_EQ(read(target / "set/one.old"), "mine");
 }
 
 TEST(StagingFolder, KnowsADeliveryThatWasKilledOnEitherSideOfTheExchange) {
@@ -146,7 +122,8 @@ TEST(StagingFolder, KnowsADeliveryThatWasKilledOnEitherSideOfTheExchange) {
     write(staging.content("name"), "new");
     write(target / "name", "old");
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kNone);
-    staging.deliver("name", OldContent::kRemove);
+    staging.deliver("name", {}, plan_update({""}, {}),
+                    [&] { ASSERT_EQ(exchange_names(staging.content("name"), target / "name"), 0); });
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kOver);
     EXPECT_EQ(read(target / "name"), "new");
     // Killed before the exchange: the note is there, and names what is still in the hidden folder.
@@ -163,7 +140,7 @@ TEST(StagingFolder, KnowsADeliveryThatTookAFreeNameWithoutANote) {
     staging.open();
     write(staging.content("name"), "new");
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kNone);
-    staging.deliver("name", OldContent::kRefuse, Durable::kLater);
+    staging.deliver("name", {}, Durable::kLater);
     EXPECT_FALSE(fs::exists(target / ".shoal-0123456789abcdef/delivery"));
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kOver);
     fs::remove(target / "name");
@@ -187,7 +164,7 @@ TEST(StagingFolder, TakesOverTheFolderOfADeliveryThatIsOver) {
     StagingFolder first(target.path(), kHash);
     first.open();
     write(first.content("one"), "1");
-    first.deliver("one", OldContent::kRefuse, Durable::kLater);
+    first.deliver("one", {}, Durable::kLater);
     StagingFolder next(target.path(), kNextHash);
     EXPECT_TRUE(next.open_with(first));
     EXPECT_FALSE(fs::exists(target / ".shoal-0123456789abcdef"));
@@ -195,7 +172,7 @@ TEST(StagingFolder, TakesOverTheFolderOfADeliveryThatIsOver) {
     EXPECT_THROW(StagingFolder(target.path(), kNextHash).open(), Error) << "its lock comes along";
     write(next.content("two"), "2");
     EXPECT_EQ(read(next.session_folder() / "two"), "2");
-    next.deliver("two", OldContent::kRefuse, Durable::kLater);
+    next.deliver("two", {}, Durable::kLater);
     EXPECT_EQ(read(next.session_folder() / "two"), "2");
     EXPECT_EQ(next.finish_delivery("two"), StagingFolder::Delivery::kOver);
     first.remove();
@@ -215,7 +192,7 @@ TEST(StagingFolder, TakesOverNoFolderThatHoldsMore) {
     write(first.content("one"), "1");
     EXPECT_FALSE(next.open_with(first)) << "not delivered";
     write(first.content("one.parts"), "of files that were not chosen");
-    first.deliver("one", OldContent::kRefuse, Durable::kLater);
+    first.deliver("one", {}, Durable::kLater);
     EXPECT_FALSE(next.open_with(first));
     fs::remove(first.content("one.parts"));
     first.save_resume("the record");
@@ -237,27 +214,14 @@ TEST(StagingFolder, IsRemovedWithWhateverIsLeftInIt) {
     EXPECT_TRUE(fs::is_empty(target.path()));
 }
 
-TEST(StagingFolder, KeepsTheOldContentOfADeliveryThatWasKilledAfterTheExchange) {
+TEST(StagingFolder, KeepsTheOldContentOfALegacyDeliveryThatWasKilledAfterTheExchange) {
     const test::TemporaryFolder target;
     StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("name"), "new");
-    write(target / "name", "old");
-    staging.deliver("name", OldContent::kKeep);
-    fs::rename(target / "name.old", staging.content("name"));  // as it was before that
+    write(staging.content("name"), "old");
+    write(target / "name", "new");
+    write(staging.folder() / "delivery", std::format("{} 2", inode_of(target / "name")));
     EXPECT_EQ(staging.finish_delivery("name"), StagingFolder::Delivery::kOver);
     EXPECT_EQ(read(target / "name.old"), "old");
-    EXPECT_EQ(read(target / "name"), "new");
-}
-
-TEST(StagingFolder, ReplacesAFolderByAFile) {
-    const test::TemporaryFolder target;
-    StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("name"), "new");
-    write(target / "name/inside", "old");
-    staging.deliver("name", OldContent::kRemove);
-    staging.remove();
     EXPECT_EQ(read(target / "name"), "new");
 }
 
@@ -289,25 +253,11 @@ TEST(StagingFolder, DeliversSomeFilesAsAFolderWhereThereIsNone) {
     StagingFolder staging(target.path(), kHash);
     staging.open();
     write(staging.content("set") / "a/one", "1");
-    staging.deliver_files("set", {"a/one"}, OldContent::kRefuse);
+    staging.deliver("set", {"a/one"});
     EXPECT_EQ(read(target / "set/a/one"), "1");
     EXPECT_EQ(read(staging.session_folder() / "set/a/one"), "1");
     staging.remove();
     EXPECT_EQ(read(target / "set/a/one"), "1");
-}
-
-TEST(StagingFolder, PutsSomeFilesBesideThoseOfAnEarlierDownload) {
-    const test::TemporaryFolder target;
-    write(target / "set/a/one", "1");
-    StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("set") / "a/two", "2");
-    write(staging.content("set") / "b/three", "3");
-    staging.deliver_files("set", {"a/two", "b/three"}, OldContent::kRefuse);
-    EXPECT_EQ(read(target / "set/a/one"), "1");
-    EXPECT_EQ(read(target / "set/a/two"), "2");
-    EXPECT_EQ(read(target / "set/b/three"), "3");
-    EXPECT_EQ(read(staging.session_folder() / "set/b/three"), "3");
 }
 
 TEST(StagingFolder, OfAKilledRunLeadsNotToItsPlaceAnyMore) {
@@ -316,7 +266,7 @@ TEST(StagingFolder, OfAKilledRunLeadsNotToItsPlaceAnyMore) {
         StagingFolder killed(target.path(), kHash);
         killed.open();
         write(killed.content("set") / "one", "1");
-        killed.deliver_files("set", {"one"}, OldContent::kRefuse);
+        killed.deliver("set", {"one"});
     }
     StagingFolder next(target.path(), kHash);
     next.open();
@@ -325,25 +275,17 @@ TEST(StagingFolder, OfAKilledRunLeadsNotToItsPlaceAnyMore) {
     EXPECT_EQ(read(target / "set/one"), "1");
 }
 
-TEST(StagingFolder, FinishesADeliveryOfSomeFilesThatWasKilled) {
+TEST(StagingFolder, FinishesALegacyDeliveryOfSomeFilesThatWasKilled) {
     const test::TemporaryFolder target;
-    write(target / "set/one", "old 1");
-    write(target / "set/two", "old 2");
-    const fs::path hidden = StagingFolder(target.path(), kHash).content("set");
-    {
-        StagingFolder killed(target.path(), kHash);
-        killed.open();
-        write(hidden / "one", "1");
-        write(hidden / "two", "2");
-        killed.deliver_files("set", {"one", "two"}, OldContent::kKeep);
-        // As it was before the second file, and before the first one's old content was put beside it.
-        fs::remove(hidden);
-        fs::create_directory(hidden);
-        fs::rename(target / "set/one.old", hidden / "one");
-        fs::rename(target / "set/two", hidden / "two");
-        fs::rename(target / "set/two.old", target / "set/two");
-    }
     StagingFolder next(target.path(), kHash);
+    const fs::path hidden = next.content("set");
+    // The first file is exchanged, but its old content is not yet beside it.
+    write(target / "set/one", "1");
+    write(hidden / "one", "old 1");
+    write(target / "set/two", "old 2");
+    write(hidden / "two", "2");
+    write(next.folder() / "delivery", std::format("{} 2\n{} one\n{} two", inode_of(hidden),
+                                                  inode_of(target / "set/one"), inode_of(hidden / "two")));
     EXPECT_EQ(next.finish_delivery("set"), StagingFolder::Delivery::kOver);
     EXPECT_EQ(next.noted_files(), (std::vector<std::string>{"one", "two"}));
     EXPECT_EQ(read(target / "set/one"), "1");
@@ -363,47 +305,26 @@ TEST(StagingFolder, IsUnusedWhereAKillLeftOnlyTheFolder) {
     EXPECT_TRUE(fs::is_empty(target.path()));
 }
 
+TEST(StagingFolder, KeepsWhatWasWrittenToALegacyStandIn) {
+    const test::TemporaryFolder target;
+    StagingFolder next(target.path(), kHash);
+    write(target / "set/one", "1");
+    write(next.folder() / "update/stand-ins/result", "r");
+    write(next.folder() / "delivery", std::format("{} 1", inode_of(target / "set")));
+    EXPECT_EQ(next.finish_delivery("set"), StagingFolder::Delivery::kOver);
+    EXPECT_EQ(read(target / "set.extra/result"), "r");
+}
+
 TEST(StagingFolder, FinishesNothingThatIsNotAsItWasNoted) {
     const test::TemporaryFolder target;
     write(target / "set/zero", "0");
-    const fs::path hidden = StagingFolder(target.path(), kHash).content("set");
-    {
-        StagingFolder killed(target.path(), kHash);
-        killed.open();
-        write(hidden / "one", "1");
-        killed.deliver_files("set", {"one"}, OldContent::kRefuse);
-        fs::remove(hidden);
-        fs::create_directory(hidden);
-        write(hidden / "one", "another one");  // while there is the other, whose number it could get
-        fs::remove(target / "set/one");
-    }
     StagingFolder next(target.path(), kHash);
+    const fs::path hidden = next.content("set");
+    write(hidden / "one", "another one");
+    write(next.folder() / "delivery",
+          std::format("{} 0\n{} one", inode_of(hidden), inode_of(target / "set/zero")));
     EXPECT_EQ(next.finish_delivery("set"), StagingFolder::Delivery::kBegun);
     EXPECT_FALSE(fs::exists(target / "set/one"));
-}
-
-TEST(StagingFolder, ReplacesSomeFilesOnlyWhereAsked) {
-    const test::TemporaryFolder target;
-    write(target / "set/one", "mine");
-    StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("set") / "one", "1");
-    EXPECT_THROW(staging.deliver_files("set", {"one"}, OldContent::kRefuse), Error);
-    EXPECT_EQ(read(target / "set/one"), "mine");
-    staging.deliver_files("set", {"one"}, OldContent::kRemove);
-    EXPECT_EQ(read(target / "set/one"), "1");
-}
-
-TEST(StagingFolder, FollowsNoLinkThatWouldLeadSomeFilesElsewhere) {
-    const test::TemporaryFolder target;
-    const test::TemporaryFolder elsewhere;
-    fs::create_directories(target / "set");
-    fs::create_directory_symlink(elsewhere.path(), target / "set/a");
-    StagingFolder staging(target.path(), kHash);
-    staging.open();
-    write(staging.content("set") / "a/b/one", "1");
-    EXPECT_THROW(staging.deliver_files("set", {"a/b/one"}, OldContent::kRemove), Error);
-    EXPECT_TRUE(fs::is_empty(elsewhere.path()));
 }
 
 TEST(StagingFolder, RemovesWhatAKilledRunLeftAndNothingOfOneUnderWay) {
