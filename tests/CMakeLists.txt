@@ -46,13 +46,35 @@ add_custom_target(python_bytecode ALL
 
 set(SHOAL_WHOLE_MACHINE_TESTS "test_(fanout|slow_cpu|transfer|push_bench|mirror_bench)")
 
-# shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test, with namespaces of its own.
-function(shoal_program_tests label)
-  # A new build has no record of durations. The long tests start first, and the unit tests fill the end.
+file(STRINGS long.txt SHOAL_LONG_TESTS REGEX "^[^#]")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS long.txt)
+
+# shoal_label_test(TEST LABEL): gives the test its label, and also `long` if long.txt says so.
+function(shoal_label_test test label)
+  string(REPLACE "." ";" parts "${test}")
+  set(prefix "")
+  set(is_long FALSE)
+  foreach(part IN LISTS parts)
+    string(APPEND prefix "${part}")
+    if(prefix IN_LIST SHOAL_LONG_TESTS)
+      set(is_long TRUE)
+    elseif("!${prefix}" IN_LIST SHOAL_LONG_TESTS)
+      set(is_long FALSE)
+    endif()
+    string(APPEND prefix ".")
+  endforeach()
+  # A new build has no record of durations. The costly tests start first, and the unit tests fill the end.
   set(cost 30)
-  if(label STREQUAL "e2e")
+  if(is_long)
+    list(APPEND label long)
+  elseif(label STREQUAL "e2e")
     set(cost 3)
   endif()
+  set_tests_properties("${test}" PROPERTIES LABELS "${label}" COST ${cost})
+endfunction()
+
+# shoal_program_tests(LABEL file...): every `def test_x` of a Python unittest file is a ctest test, with namespaces of its own.
+function(shoal_program_tests label)
   # The house tests configure the project, and Python's directory may have an older CMake and GCC.
   set(path "PATH=path_list_prepend:${SHOAL_PYTHON_DIRECTORY}")
   if(label STREQUAL "house")
@@ -77,9 +99,10 @@ function(shoal_program_tests label)
         add_test(NAME "${test}"
           COMMAND ${isolated} "${SHOAL_PYTHON}" -m unittest -v "${module}.${class}.${CMAKE_MATCH_1}"
           WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${directory}")
-        set_tests_properties("${test}" PROPERTIES LABELS "${label}" TIMEOUT ${SHOAL_TEST_TIMEOUT}
+        set_tests_properties("${test}" PROPERTIES TIMEOUT ${SHOAL_TEST_TIMEOUT}
           ENVIRONMENT "SHOAL_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY};SHOAL_PATIENCE=${SHOAL_PATIENCE};PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;PYTHONDONTWRITEBYTECODE=1;AWS_EC2_METADATA_DISABLED=true"
-          ENVIRONMENT_MODIFICATION "${path}" COST ${cost})
+          ENVIRONMENT_MODIFICATION "${path}")
+        shoal_label_test("${test}" ${label})
       endif()
     endforeach()
   endforeach()

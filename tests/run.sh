@@ -1,10 +1,16 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds, and runs every test. On Debian 12 and 13, a warning is an error.
-#   tests/run.sh [ctest options]      for example: tests/run.sh -L unit, tests/run.sh -R interop
+# Installs what is missing, builds, and runs the tests. On Debian 12 and 13, a warning is an error.
+#   tests/run.sh                      all but those in tests/long.txt
+#   tests/run.sh --all                every test
+#   tests/run.sh CTEST_OPTION...      selects among all tests, for example: tests/run.sh -L unit, tests/run.sh -R interop
 #   tests/run.sh --slow NAME|all      the slow checks that a release also needs; without NAME, lists them
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-[ "${1:-}" != --slow ] || exec .ci/slow "${@:2}"
+case ${1:-} in
+    "") set -- --label-exclude long ;;
+    --all) shift ;;
+    --slow) exec .ci/slow "${@:2}" ;;
+esac
 
 packaging/install-deps.sh --tests
 packaging/configure.sh

@@ -51,7 +51,7 @@ class Build(unittest.TestCase):
         self.assertEqual(commands, ["examples/quickstart.sh", "tests/run.sh"])
         parts = re.findall(r'^part "[^"]+" (.*)$', (house.ROOT / ".ci" / "run").read_text(), re.MULTILINE)
         self.assertEqual(parts[0], commands[0])
-        self.assertIn(commands[1], parts)
+        self.assertIn(f"{commands[1]} --all", parts)
 
     def test_clang_tidy_is_given_every_checked_file(self):
         build, _ = self.configure("--preset", "release")

@@ -1,5 +1,6 @@
 """A failure of any part fails .ci/run or the slow checks, the last lines say what failed, and no script or unit is left out."""
 
+import json
 import os
 import pathlib
 import re
@@ -43,6 +44,29 @@ class Ci(unittest.TestCase):
                 done = ci(failing)
                 self.assertNotEqual(done.returncode, 0)
                 self.assertIn(f"{failing} failed", done.stdout.splitlines()[-2:])
+
+    def test_only_a_run_without_options_leaves_out_the_long_tests(self):
+        for name in ("packaging/install-deps.sh", "packaging/configure.sh", "bin/cmake"):
+            self.script(name, "")
+        self.script("bin/ctest", 'shift 6; echo "$*"')  # after the preset, the jobs and the report
+        (self.root / "tests").mkdir()
+        shutil.copy(house.ROOT / "tests/run.sh", self.root / "tests")
+        for options, selection in (([], "--label-exclude long"), (["--all"], ""), (["-R", "name"], "-R name"), (["--all", "-L", "docs"], "-L docs")):
+            done = run([self.root / "tests/run.sh", *options], env={**os.environ, "PATH": f"{self.root}/bin:{os.environ['PATH']}"}, check=True)
+            self.assertEqual(done.stdout, selection + "\n")
+
+    def test_the_list_of_long_tests_names_tests_that_exist(self):
+        # ctest writes a log beside its input, and the build's own is in use.
+        (self.root / "CTestTestfile.cmake").write_text(f'subdirs("{pathlib.Path(os.environ["SHOAL_BIN"]).parent}")\n')
+        tests = json.loads(run([tool("ctest"), "--show-only=json-v1"], cwd=self.root, check=True).stdout)["tests"]
+        lines = re.findall(r"(?m)^[^#\n].*", (house.ROOT / "tests/long.txt").read_text())
+        long = {test["name"]: any(one["name"] == "LABELS" and "long" in one["value"] for one in test["properties"]) for test in tests}
+
+        def applies(line):
+            prefix = line.removeprefix("!") + "."
+            return any(f"{name}.".startswith(prefix) and is_long != line.startswith("!") for name, is_long in long.items())
+
+        self.assertEqual([line for line in lines if not applies(line)], [], "correct these lines of tests/long.txt")
 
     def test_every_script_beside_the_suite_is_run(self):
         callers = "".join((house.ROOT / name).read_text() for name in (".ci/run", ".ci/slow", "tests/run.sh"))
