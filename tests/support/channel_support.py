@@ -7,8 +7,6 @@ import json
 import os
 import shutil
 import time
-import unittest
-import unittest.mock
 
 from client_support import random_file
 from shoal_testing.case import ProgramTest
@@ -63,7 +61,9 @@ class ChannelCase(ProgramTest):
     @contextlib.contextmanager
     def days_ago(self, days):
         """What is started in the block, and the tracker until its end, has a clock that is so many days behind."""
-        with unittest.mock.patch.dict(os.environ, clock(-days * DAY)):
+        from unittest import mock  # it loads asyncio, which would slow the start of every test
+
+        with mock.patch.dict(os.environ, clock(-days * DAY)):
             self.tracker.restart()
             yield
         self.tracker.restart()

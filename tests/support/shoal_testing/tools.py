@@ -5,7 +5,6 @@ import os
 import pathlib
 import shutil
 import tempfile
-from unittest import mock
 
 _DEBIAN_PACKAGES = {
     "aria2c": "aria2",
@@ -79,6 +78,8 @@ def traced(log, calls):
 @contextlib.contextmanager
 def without_vptr_checks():
     """For programs that run out of descriptors. UBSan then gets no pipe to probe memory with, and calls every polymorphic object invalid."""
+    from unittest import mock  # it loads asyncio, which would slow the start of every test
+
     with tempfile.NamedTemporaryFile(buffering=0) as suppressions:
         suppressions.write(b"vptr:*\n")
         os.chmod(suppressions.name, 0o644)  # a service runs as another user
