@@ -74,6 +74,12 @@ bool restricts_access(const CLI::Option& option, bool is_service) {
     return kOfAll.contains(name) || (is_service && kOfServices.contains(name));
 }
 
+/// Whether a command deletes, overwrites or discloses more without this option.
+bool protects_files(const CLI::Option& option) {
+    constexpr std::string_view kNames = " dry-run keep-extra keep-old include exclude private ";
+    return kNames.contains(" " + option.get_single_name() + " ");
+}
+
 /// Scripts and Kubernetes use the prefix too, so only a name that resembles an option's is refused.
 void refuse_mistyped_variables(const CLI::App& app, const std::string& prefix) {
     std::vector<std::string> known;
@@ -100,7 +106,7 @@ void validate_variables(CLI::App& app, std::string_view program, std::string_vie
             throw CLI::ValidationError(variable, "the variable is empty: give it a value, or unset it");
         if (const std::string bare = "SHOAL_" + upper(option->get_single_name());
             !variable.empty() && !is_set(variable) && is_set(bare) &&
-            (is_service || restricts_access(*option, false)))
+            (is_service || restricts_access(*option, false) || protects_files(*option)))
             throw CLI::ValidationError(bare, "there is no such variable: did you mean " + variable + "?");
         if (!is_set(variable)) continue;
         option->add_result(std::getenv(variable.c_str()));

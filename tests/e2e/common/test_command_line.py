@@ -173,6 +173,15 @@ class Names(ProgramTest):
         self.assertEqual(seen["SHOAL_TRACKER_LISTEN"], "shoal-tracker ")
         self.assertEqual(seen["SHOAL_TORRENTGEN_CREATE_NAME"], "torrentgen create")
 
+    def test_a_protection_of_files_without_its_prefix_is_not_ignored(self):
+        push = ("shoal", "push", self.content, "--to", "/srv", "--hosts", "host", "--launcher", "false")
+        for words, variable, meant in ((push, "SHOAL_KEEP_EXTRA", "SHOAL_PUSH_KEEP_EXTRA"), (push, "SHOAL_KEEP_OLD", "SHOAL_PUSH_KEEP_OLD"),
+                                       (("torrentgen", "create", self.content, "-o", f"{self.content}.torrent"), "SHOAL_DRY_RUN", "SHOAL_TORRENTGEN_CREATE_DRY_RUN")):
+            with self.subTest(variable):
+                refused = shoal(*words, env={variable: "true"})
+                self.assertEqual(refused.returncode, 2)
+                self.assertIn(f"{variable}: there is no such variable: did you mean {meant}?", refused.stderr)
+
     def test_a_hooks_facts_are_no_options(self):
         plain = self.create()
         self.assertNotEqual(self.create(env={"SHOAL_TORRENTGEN_CREATE_NAME": "other"}), plain)
