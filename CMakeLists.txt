@@ -5,7 +5,7 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "Flags of a release buil
 
 project(shoal
   VERSION 0.7.0
-  DESCRIPTION "Put a large file on a thousand machines in about the time of one copy"
+  DESCRIPTION "Copy large files to many machines, which pass the pieces on to each other"
   LANGUAGES CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "client/commands/commands.hpp"
+#include "common/cli/help.hpp"
 #include "common/cli/run_cli.hpp"
 
 namespace shoal::client {
@@ -33,14 +34,14 @@ void add_group(CLI::App& app, const char* heading, std::initializer_list<void (*
 void setup_program(CLI::App& app) {
     app.require_subcommand(1);
     add_group(app, "Transfer files", {setup_push, setup_get, setup_share, setup_seed});
+    add_group(app, "Publish and follow releases",
+              {setup_init, setup_fleet, setup_publish, setup_follow, setup_unfollow, setup_rollout,
+               setup_rollback, setup_channel, setup_key});
     add_group(app, "Run and control daemons",
               {setup_daemon, setup_add, setup_wait, setup_list, setup_status, setup_top, setup_pause,
-               setup_resume, setup_remove, setup_verify, setup_limit, setup_fleet, setup_mirror});
-    add_group(app, "Publish and follow releases",
-              {setup_publish, setup_follow, setup_unfollow, setup_rollout, setup_rollback, setup_channel,
-               setup_key});
-    add_group(app, "Other tools",
-              {setup_init, setup_doctor, setup_disk, setup_clean, setup_dht_node, setup_portable});
+               setup_resume, setup_remove, setup_verify, setup_limit, setup_mirror});
+    add_group(app, "Other tools", {setup_doctor, setup_disk, setup_clean, setup_dht_node, setup_portable});
+    show_in_help(app, {"push", "get", "share", "seed", "init", "fleet", "publish", "follow", "rollback"});
     app.footer(
         "Examples:\n"
         "  shoal push model.bin --to /srv/models --hosts 'gpu[01-64]'\n"
@@ -61,7 +62,8 @@ int run_app(int argc, char** argv) {
     // The same applies to this one, which only the pods of the Helm chart run.
     if (argc > 1 && std::string_view(argv[1]) == "node") return run_cli(argc, argv, "shoal", "", setup_node);
     return run_cli(argc, argv, "shoal",
-                   "Put a large file on a thousand machines in about the time of one copy", setup_program);
+                   "Copy large files to many machines, which pass the pieces on to each other",
+                   setup_program);
 }
 
 }  // namespace shoal::client

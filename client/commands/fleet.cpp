@@ -270,9 +270,9 @@ void setup_fleet(CLI::App& app) {
         command.add_flag("--stop-tracker", options.join.stops_tracker,
                          "Then stop the tracker on this machine");
     }
-    CLI::Option* const force = command.get_option("--force");
-    force->description(force->get_description() +
-                       ". For join: replace another fleet, a newer version or a missing disk");
+    command.get_option("--force")->description(
+        "Replace what is there; for add, content of the same name, after the download is verified. For join, "
+        "another fleet, a newer version or a missing disk");
     const OptionGroup group(command, "For limit");
     add_limit_options(command, options.limits);
     command.footer(

@@ -271,9 +271,9 @@ void setup_publish(CLI::App& app) {
               "Refuse a release that removes more files than this")
         ->check(CLI::Range(0, std::numeric_limits<int>::max()).description(""));
     add_remote_source_options(command, options.remote);
-    show_in_help(command, {"--key", "--label", "--watch", "--staged", "--json"});
+    show_in_help(command, {"--key", "--watch", "--staged", "--no-wait", "--json"});
     command.footer(
-        "Examples:\n  shoal publish camera-latest.channel /data/today --key camera.key\n"
+        "Examples:\n  shoal publish llm/prod ./model --deadline 30m\n"
         "  shoal publish camera/latest /data/clips --key camera.key --watch");
 }
 

@@ -57,16 +57,18 @@ std::string argument_of(const OptionDoc& positional) {
     return name;
 }
 
-/// "-o, --output DIR"; every name, or the short and the first long one.
-std::string names_of(const OptionDoc& option, bool every) {
+/// The names that --help shows: the short one, the first long one and its negation.
+std::vector<std::string> main_names(const OptionDoc& option) {
     std::vector<std::string> names;
-    bool long_one = false;
-    for (const std::string& name : option.names) {
-        const bool is_long = name.starts_with("--");
-        if (!every && is_long && long_one) continue;
-        long_one = long_one || is_long;
-        names.push_back(name);
-    }
+    for (const std::string& name : option.names)
+        if (names.empty() || !names.back().starts_with("--") || name == "--no-" + names.back().substr(2))
+            names.push_back(name);
+    return names;
+}
+
+/// "-o, --output DIR", with every name or with the main ones.
+std::string names_of(const OptionDoc& option, bool every) {
+    const std::vector<std::string> names = every ? option.names : main_names(option);
     const std::string indent = names.front().starts_with("--") ? "    " : "";  // below the short names
     return indent + fmt::format("{}", fmt::join(names, ", ")) + value_of(option);
 }
@@ -167,29 +169,47 @@ bool names_option(const std::vector<std::string>& names, const OptionDoc& option
                        [&](const std::string& name) { return std::ranges::contains(option.names, name); });
 }
 
-std::string first_long_name(const OptionDoc& option) {
-    const auto is_long = [](const std::string& name) { return name.starts_with("--"); };
-    const auto found = std::find_if(option.names.begin(), option.names.end(), is_long);
-    return found == option.names.end() ? option.names.front() : *found;
+std::string long_names_of(const OptionDoc& option) {
+    std::vector<std::string> names = main_names(option);
+    if (names.size() > 1 && !names.front().starts_with("--")) names.erase(names.begin());
+    return fmt::format("{}", fmt::join(names, ", "));
+}
+
+/// Lists the options or commands that a page does not explain.
+std::string more(const char* what, const std::vector<std::string>& names) {
+    if (names.empty()) return {};
+    return paragraph(fmt::format("More {} (see --help-all): {}", what, fmt::join(names, ", ")));
 }
 
 /// The --help of a program with commands, or of a command with actions.
-/// @param word  what the rows are: "COMMAND" or "ACTION"
-std::string overview(const CommandDoc& command, const std::vector<Row>& rows, const char* word) {
+/// @param word    what the rows are: "COMMAND" or "ACTION"
+/// @param others  the commands that have no row
+std::string overview(const CommandDoc& command, const std::vector<Row>& rows, const char* word,
+                     const std::vector<std::string>& others = {}) {
     std::vector<std::string> options;
     for (const OptionDoc& option : command.options)
-        if (!is_of_every_command(option)) options.push_back(first_long_name(option));
+        if (!is_of_every_command(option)) options.push_back(long_names_of(option));
     const std::string hint = fmt::format("Run '{} help {}{}' for details.", command.program,
                                          command.name.empty() ? "" : command.name + " ", word);
     const char* const gap = command.name.empty() ? "\n" : "";
     const auto page = [&](const std::string& end) {
         return usage(command) + paragraph(command.description) + gap + rows_text(rows) + gap +
-               paragraph(hint + end) + examples(command);
+               more("commands", others) + paragraph(hint + end) + examples(command);
     };
     // A command's page must fit one screen. Each action's page names its options too.
     constexpr std::ptrdiff_t kScreenLines = 24;
     const std::string whole = page(fmt::format(" Options: {}", fmt::join(options, ", ")));
     return command.name.empty() || std::ranges::count(whole, '\n') <= kScreenLines ? whole : page("");
+}
+
+/// The --help of a program with commands.
+std::string program_help(CommandDoc program, const std::vector<std::string>& shown) {
+    std::vector<std::string> others;
+    for (const CommandDoc& one : program.commands)
+        if (!shown.empty() && !std::ranges::contains(shown, one.name)) others.push_back(one.name);
+    std::erase_if(program.commands,
+                  [&](const CommandDoc& one) { return std::ranges::contains(others, one.name); });
+    return overview(program, command_rows(program), "COMMAND", others);
 }
 
 /// The command, reduced to what concerns one of its actions.
@@ -210,6 +230,7 @@ CommandDoc action_doc(CommandDoc command, const ActionHelp& action) {
     argument.names = {argument.required ? action.argument
                                         : action.argument.substr(1, action.argument.size() - 2)};
     argument.help = action.argument_help;
+    if (action.argument.empty()) command.positionals.clear();
     std::erase_if(command.options, [&](const OptionDoc& option) {
         return !is_of_every_command(option) && !names_option(action.options, option) &&
                !names_option(action.more_options, option);
@@ -295,22 +316,19 @@ CLI::Option* add_actions(CLI::App& command, std::string& chosen, std::vector<Act
 }
 
 std::string short_help(const CommandDoc& command, const std::vector<std::string>& shown) {
-    if (!command.commands.empty()) return overview(command, command_rows(command), "COMMAND");
-    std::string text = usage(command) + paragraph(command.description) + "\n";
+    if (!command.commands.empty()) return program_help(command, shown);
+    const std::string text = usage(command) + paragraph(command.description) + "\n";
     std::vector<Row> rows = argument_rows(command, false);
     std::vector<std::string> others;
     for (const OptionDoc& option : command.options) {
         if (is_of_every_command(option)) continue;
         if (!shown.empty() && !names_option(shown, option)) {
-            others.push_back(first_long_name(option));
+            others.push_back(long_names_of(option));
         } else {
             rows.push_back({names_of(option, false), with_default(brief(option.help), option)});
         }
     }
-    text += rows_text(rows);
-    if (!others.empty())
-        text += paragraph(fmt::format("More options (see --help-all): {}", fmt::join(others, ", ")));
-    return text + examples(command);
+    return text + rows_text(rows) + more("options", others) + examples(command);
 }
 
 std::string full_help(const CommandDoc& command) {

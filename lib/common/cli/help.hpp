@@ -19,7 +19,7 @@ inline constexpr std::size_t kHelpColumns = 80;
 void use_help_pages(CLI::App& app);
 
 /// Names the options, as "--output", that --help of `command` explains, beside its arguments; it only lists
-/// the others. Without this it explains all of them.
+/// the others. Without this it explains all of them. For a program with commands, it names those instead.
 void show_in_help(CLI::App& command, std::vector<std::string> options);
 
 /// The help of one action of a command, such as `channel create`.

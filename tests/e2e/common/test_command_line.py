@@ -13,7 +13,6 @@ from shoal_testing.tools import program
 
 PROGRAMS = ("shoal", "shoal-tracker", "torrentgen")
 COLUMNS, LINES = 80, 24
-COMMAND_LIST_LINES = 17 + 29  # of 'shoal --help', which has a line for each of 29 commands
 ACTIONS = {"channel": ["create", "sign", "show", "register", "set", "assign", "diff", "renew", "list", "remove",
                        "latest", "status", "hosts", "forget", "log", "export", "import"],
            "fleet": ["list", "status", "add", "remove", "verify", "limit", "join", "leave", "forget"]}
@@ -42,17 +41,25 @@ class Help(unittest.TestCase):
                 shown = shoal(*words, "--help")
                 self.assertEqual((shown.returncode, shown.stderr), (0, ""))
                 lines = shown.stdout.splitlines()
-                self.assertLessEqual(len(lines), COMMAND_LIST_LINES if words == ["shoal"] else LINES, shown.stdout)
+                self.assertLessEqual(len(lines), LINES, shown.stdout)
                 self.assertLessEqual(max(map(len, lines)), COLUMNS, shown.stdout)
                 self.assertEqual(lines[-3], "Examples:", shown.stdout)
                 for example in lines[-2:]:
                     self.assertIn(" ".join(words), example)
 
-    def test_lists_each_command_on_its_own_line_under_a_heading(self):
+    def test_explains_the_common_commands_and_names_the_others(self):
+        def explained(page):
+            return re.findall(r"^  ([a-z-]+)(?:, \w+)?  +[A-Z]", page, re.M)
+
+        self.assertEqual(explained(shoal("shoal", "--help-all").stdout), commands_of("shoal"))
         shown = shoal("shoal", "--help").stdout
-        self.assertEqual(re.findall(r"^  ([a-z-]+)(?:, \w+)?  +[A-Z]", shown, re.M), commands_of("shoal"))
+        others = re.search(r"More commands \(see --help-all\): (.*)\nRun ", shown, re.S)[1].replace(",", "").split()
+        self.assertCountEqual(explained(shown) + others, commands_of("shoal"))
         self.assertRegex(shown, r"\nTransfer files:\n  push ")
-        self.assertRegex(shown, r"\n\nPublish and follow releases:\n  publish ")
+        self.assertRegex(shown, r"\n\nPublish and follow releases:\n  init .*\n  fleet .*\n  publish ")
+
+    def test_names_the_negation_of_a_flag(self):
+        self.assertRegex(shoal("shoal", "push", "--help").stdout, r"(?s)--no-sync.*--no-tls")
 
     def test_each_action_has_a_page_with_an_example(self):
         def options(*words):
@@ -64,7 +71,7 @@ class Help(unittest.TestCase):
             for action in actions:
                 with self.subTest(f"{command} {action}"):
                     shown = shoal("shoal", command, action, "--help").stdout
-                    self.assertTrue(shown.startswith(f"Usage: shoal {command} {action} [OPTION]... "), shown)
+                    self.assertRegex(shown, rf"\AUsage: shoal {command} {action} \[OPTION\]\.\.\.( \[?[A-Z]|\n)")
                     self.assertRegex(shown, f"\nExamples:\n  shoal {command} {action}[ \n]")
                     self.assertLessEqual(len(shown.splitlines()), LINES, shown)
                     self.assertLessEqual(max(map(len, shown.splitlines())), COLUMNS, shown)
