@@ -53,8 +53,9 @@ void check_switch(const DestinationRecord& record, const fs::path& root, const V
         throw file_error(text_below(root, whole ? "" : *change.replaced().begin()), EEXIST);
     if (!record.is_repair()) return;
     for (const std::string& file : change.replaced())
-        log::warning("replacing a file that differs from the torrent's",
-                     {{"path", path_below(root, file).string()}});
+        if (!fs::is_directory(fs::symlink_status(path_below(root, file))))
+            log::warning("replacing a file that differs from the torrent's",
+                         {{"path", path_below(root, file).string()}});
     for (const std::string& file : change.plan().outgoing)
         log::warning("deleting what only the replaced torrent lists", {{"path", (root / file).string()}});
 }

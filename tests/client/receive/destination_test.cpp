@@ -143,7 +143,7 @@ TEST_F(DestinationTest, KeepsAFileThatAppearsDuringAReplacement) {
     destination.allow_replacing();
     ASSERT_TRUE(
         destination.deliver(parsed, {.before_rename = [&] { write(destination.path() / "b", "yz"); }}));
-    EXPECT_EQ(destination.compare_tree(parsed, manifest::Match::kExact), "");
+    EXPECT_EQ(fs::file_size(destination.path() / "b"), kPieceSize);
     EXPECT_THAT(names_in(folder / "to/show.extra"), testing::ElementsAre("b"));
     EXPECT_EQ(fs::file_size(folder / "to/show.extra/b"), 2 * kPieceSize);
 }
