@@ -200,8 +200,10 @@ bool ContentPlaces::inspect(Torrent& torrent, const manifest::Manifest& facts, c
                                  [&] { return other_owner(torrent) != nullptr; }) &&
         !torrent.watch) {
         auto watch = new_watch(torrent, facts);
-        // The record shows writes while the daemon was not running, but not links and extra files.
-        if ((record.content_mark != 0 && record.content_mark != watch->mark()) ||
+        // The record shows writes while the daemon was not running, but not links and extra files. It has no
+        // stamps yet if the daemon stopped between the check of existing content and its flush.
+        if ((record.content_mark == 0 && record.done_at == 0 && !torrent.first_stamps) ||
+            (record.content_mark != 0 && record.content_mark != watch->mark()) ||
             (record.content_ctime != 0 && watch->last_change_ns() > record.content_ctime) ||
             (record.role == TorrentRole::kRelease &&
              !destination.compare_tree(facts, torrent.match()).empty())) {

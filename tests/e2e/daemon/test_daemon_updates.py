@@ -191,6 +191,16 @@ class ChangedContent(UpdateTest):
         self.assertIn("already exists with different content", self.wait_for_state(again, 1, "error")["error"])
         self.assertEqual(digest(self.place), self.versions[1])
 
+    def test_after_a_stop_between_the_check_and_the_flush_is_found(self):
+        daemon = self.daemon()
+        self.shoal(daemon, "add", self.old_torrent)
+        self.shoal(daemon, "wait", "1")
+        self.assertEqual(daemon.stop(), 0)
+        unflushed = {**self.saved(1), "content_mark": "0", "content_ctime": "0", "done_at": 0}
+        self.state_table("UPDATE record SET text = ? WHERE number = 1", json.dumps(unflushed))
+        os.replace(self.new, self.place)
+        self.assertIn("already exists with different content", self.wait_for_state(self.daemon(), 1, "error")["error"])
+
     def test_that_is_only_touched_is_served_on(self):
         daemon = self.daemon()
         self.shoal(daemon, "add", self.old_torrent)
