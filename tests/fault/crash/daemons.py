@@ -198,7 +198,8 @@ class DaemonRepair(Daemon):
             if row["error"] == 3:
                 daemon.rpc("torrent-start", ids=1)
             return row["status"] == 6 and row["leftUntilDone"] == 0 and self.is_whole(tree(self.target / "set"))
-        wait_until(repaired, "the repair")
+        if self.torrents(daemon):
+            wait_until(repaired, "the repair")
         super().check_again(daemon)
 
     def check_content(self, folder):
