@@ -9,6 +9,7 @@ add_library(shoal_session_private STATIC
   internals/payload_totals.cpp
   internals/pending_handshakes.cpp
   internals/peer_list.cpp
+  internals/private_dht.cpp
   internals/tls_batches.cpp
   internals/tls_connection.cpp
   internals/tls_sockets.cpp)

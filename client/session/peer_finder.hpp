@@ -26,6 +26,10 @@ class PeerFinder {
     void socket_opened(const Endpoint& socket, std::vector<Event>& events);
     /// Call this about once a second, with the new events. It appends a Listening event for each new address.
     void step(std::vector<Event>& events);
+    /// Until step() should be called.
+    [[nodiscard]] std::chrono::milliseconds left(DhtRejoin::Clock::time_point now) const {
+        return dht_rejoin_.left(now);
+    }
 
   private:
     void announce_to_dht(const std::vector<Event>& events, DhtRounds::Clock::time_point now);

@@ -20,6 +20,7 @@
 
 #include "client/session/abuse/metadata_limit.hpp"
 #include "client/session/internals/library_version.hpp"
+#include "client/session/internals/private_dht.hpp"
 #include "client/session/interop/request_limits.hpp"
 #include "client/session/interop/udp_receive_buffer.hpp"
 #include "client/session/interop/utp_refusal.hpp"
@@ -279,6 +280,7 @@ lt::session_params make_session_params(const SessionProfile& profile,
     if (!network.utp)
         params.extensions.push_back(
             std::make_shared<UtpRefusal>(finished_dial, network.incoming_percent, refused, may_dial));
+    if (!network.public_dht) params.extensions.push_back(internals::private_dht_plugin());
     limit_metadata(params);
     if (members) require_membership(params, members);
     return params;

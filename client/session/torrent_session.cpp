@@ -159,7 +159,8 @@ class TorrentSession final : public Swarm {
         session_.pop_alerts(&alerts);
         if (alerts.empty() && told_.empty()) {
             const Clock::time_point now = Clock::now();
-            wake_up_.wait_for(std::min({timeout, layer_waits_.left(now), torrents_.left(now)}), wake_fd);
+            wake_up_.wait_for(
+                std::min({timeout, layer_waits_.left(now), torrents_.left(now), finder_.left(now)}), wake_fd);
             wake_up_.take();
             session_.pop_alerts(&alerts);
         }

@@ -35,12 +35,17 @@ void DhtRejoin::add_node(const Node& node) {
     next_attempt_ = {};
 }
 
+std::chrono::milliseconds DhtRejoin::left(Clock::time_point now) const {
+    if (!is_active()) return std::chrono::milliseconds::max();
+    return std::chrono::ceil<std::chrono::milliseconds>(std::max(next_check_, now) - now);
+}
+
 void DhtRejoin::step(Clock::time_point now) {
     if (!is_active() || now < next_check_) return;
     table_size_ = session_.session_state(lt::session_handle::save_dht_state).dht_state.nodes.size();
     // Downloads wait for the first answer.
     const bool expects_answer = table_size_ == 0 && delay_ <= 2 * kFirstDelay;
-    next_check_ = now + (expects_answer ? std::chrono::milliseconds(10) : kFirstDelay);
+    next_check_ = now + (expects_answer ? std::chrono::milliseconds(5) : kFirstDelay);
     if (table_size_ > 0) delay_ = kFirstDelay;
     if (now < (table_size_ > 0 ? next_reminder_ : next_attempt_)) return;
     for (const Node& node : nodes_) session_.add_dht_node(node);

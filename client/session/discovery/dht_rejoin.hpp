@@ -24,8 +24,9 @@ class DhtRejoin {
 
     /// Remembers the nodes that the torrent's manifest or magnet link names.
     void add_nodes(const libtorrent::add_torrent_params& params);
-    /// Call this about once a second.
     void step(Clock::time_point now);
+    /// Until step() has something to do.
+    [[nodiscard]] std::chrono::milliseconds left(Clock::time_point now) const;
     /// Whether the DHT is on, and the user, a manifest or a link has named a node.
     [[nodiscard]] bool is_active() const { return enabled_ && !nodes_.empty(); }
     /// The nodes in the routing table, while it is active.

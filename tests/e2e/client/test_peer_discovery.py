@@ -6,7 +6,7 @@ import unittest
 
 import client_support
 from client_support import MIB, ClientTest, random_file
-from shoal_testing.bittorrent import bencode
+from shoal_testing.bittorrent import bdecode, bencode
 from shoal_testing.processes import PATIENCE, free_port, run, wait_until
 from shoal_testing.programs import Tracker
 from shoal_testing.redis import Redis
@@ -236,6 +236,45 @@ class LateDhtNode(DiscoveryTest):
         get = self.start("get", self.link, "-o", self.target, "--listen", "127.0.0.3:0", "--no-lsd", "--seed-for", "0")
         self.assertEqual(get.wait(), 0, get.output())
         self.assertEqual((self.target / self.content.name).read_bytes(), self.content.read_bytes())
+
+
+class DhtNodeIds(DiscoveryTest):
+    """An ID that its node no longer has sends searches in circles."""
+
+    def udp_socket(self):
+        opened = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        opened.bind(("127.0.0.1", 0))
+        opened.settimeout(PATIENCE)
+        return opened
+
+    def start_node(self, *options):
+        self.node = ("127.0.0.1", free_port())
+        self.start("dht-node", "--listen", f"127.0.0.1:{self.node[1]}", *options).wait_for("listening")
+
+    def named_ids(self, sender, own_id, **flags):
+        sender.sendto(bencode({"t": b"aa", "y": "q", "q": "find_node", "a": {"id": own_id, "target": own_id}, **flags}), self.node)
+        while (message := bdecode(sender.recv(2000)))["y"] != b"r":
+            pass
+        nodes = message["r"]["nodes"]
+        return [nodes[at:at + 20] for at in range(0, len(nodes), 26)]
+
+    def ids_for_a_stranger(self):
+        return self.named_ids(self.udp_socket(), b"s" * 20, ro=1)
+
+    def test_only_the_new_id_of_a_restarted_node_is_passed_on(self):
+        self.start_node()
+        restarted = self.udp_socket()
+        for own_id in (b"1" * 20, b"2" * 20):
+            for _ in range(3):
+                self.named_ids(restarted, own_id)
+            self.assertEqual(self.ids_for_a_stranger(), [own_id])
+
+    def test_an_id_that_another_node_has_named_is_not_passed_on(self):
+        known, silent = self.udp_socket(), self.udp_socket()
+        self.start_node("--dht-bootstrap", f"127.0.0.1:{known.getsockname()[1]}")
+        named = b"2" * 20 + socket.inet_aton("127.0.0.1") + silent.getsockname()[1].to_bytes(2, "big")
+        known.sendto(bencode({"t": bdecode(known.recv(2000))["t"], "y": "r", "r": {"id": b"1" * 20, "nodes": 2 * named}}), self.node)
+        self.assertEqual(self.ids_for_a_stranger(), [b"1" * 20])
 
 
 class PrivateLinks(DiscoveryTest):
