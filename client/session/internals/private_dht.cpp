@@ -1,5 +1,6 @@
 #include "client/session/internals/private_dht.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <libtorrent/aux_/session_impl.hpp>
@@ -11,6 +12,8 @@ namespace lt = libtorrent;
 
 namespace {
 
+constexpr std::uint16_t kUnknownRtt = 0xffff;
+
 /// The library does not export ip_set::erase(). The set has an address once for each of its nodes.
 void forget_address(lt::dht::ip_set& set, const lt::address& address) {
     if (address.is_v6())
@@ -21,13 +24,21 @@ void forget_address(lt::dht::ip_set& set, const lt::address& address) {
 
 /// Replies name only confirmed nodes. One that has answered has a round-trip time, and the sender gets one.
 void confirm_only_first_hand(lt::dht::node_entry& node, const lt::udp::endpoint& sender) {
-    constexpr std::uint16_t kUnknownRtt = 0xffff;
-    constexpr std::uint16_t kAssumedRtt = 100;  // ms
+    constexpr std::uint16_t kAssumedRtt = 10;  // ms
     constexpr std::uint8_t kUnconfirmed = 0xff;
     if (node.rtt != kUnknownRtt) return;
     const bool is_sender = node.ep() == sender;
     node.timeout_count = is_sender ? 0 : kUnconfirmed;
     if (is_sender) node.rtt = kAssumedRtt;
+}
+
+/// It grows with the round trips, which include the backlog of an overloaded host.
+std::chrono::milliseconds query_timeout(const lt::dht::routing_table& table) {
+    std::uint16_t slowest = 0;
+    for (const lt::dht::routing_table_node& bucket : table.m_buckets)
+        for (const lt::dht::node_entry& node : bucket.live_nodes)
+            if (node.confirmed() && node.rtt != kUnknownRtt) slowest = std::max(slowest, node.rtt);
+    return std::chrono::seconds(1) + 4 * std::chrono::milliseconds(slowest);
 }
 
 class PrivateDht : public lt::plugin {
@@ -54,13 +65,14 @@ class PrivateDht : public lt::plugin {
     }
 
     void on_tick() override {
-        constexpr std::chrono::seconds kTimeout{1};
         constexpr std::chrono::seconds kLibraryTimeout{15};
         if (!session_->m_dht) return;
         const lt::time_point now = lt::clock_type::now();
-        for (auto& [socket, node] : session_->m_dht->m_nodes)
+        for (auto& [socket, node] : session_->m_dht->m_nodes) {
+            const lt::time_point overdue = now - query_timeout(node.dht.m_table);
             for (auto& [transaction, query] : node.dht.m_rpc.m_transactions)
-                if (now - query->m_sent > kTimeout) query->m_sent = now - kLibraryTimeout;
+                if (query->m_sent < overdue) query->m_sent = now - kLibraryTimeout;
+        }
     }
 
   private:

@@ -12,7 +12,7 @@ namespace shoal::client::internals {
 /// plugin a node passes on only the IDs that their owners have shown to it, and forgets the previous one.
 ///
 /// libtorrent also waits 15 s for a stopped node before it announces a torrent to the others. The plugin
-/// reduces that to about 2 s.
+/// reduces that to about 2 s while the others answer quickly.
 std::shared_ptr<libtorrent::plugin> private_dht_plugin();
 
 }  // namespace shoal::client::internals
