@@ -178,7 +178,6 @@ void Ration::State::hand_out(Peer& peer, PieceIndex piece, TimePoint now) {
     ++handed_out_;
     ++waiting_;
     link_->handed_out({id_, peer.id, piece}, peer.host, layout_.size_of(piece), now);
-    share_.limit(now);
     roster_.served(peer);
     actions.push_back({Action::What::kOffer, peer.id, piece});
 }
@@ -488,6 +487,7 @@ void Ration::State::sent(PeerId id, PieceIndex piece, std::uint32_t bytes, TimeP
     if (!released && peer->standard) {
         share_.sent(id, bytes, now);
     } else if (!released) {
+        share_.sent_to_shoal(bytes);
         share_.earned(static_cast<std::int64_t>(bytes * share_.size() / shoal_), now);
     }
     tell_standard();

@@ -10,11 +10,14 @@ namespace {
 constexpr Duration kSilence = std::chrono::milliseconds(1500);
 // It may want some files only, and have them.
 constexpr Duration kRest = std::chrono::seconds(10);
+// Even a slow peer takes this many bytes at once, into its socket.
+constexpr std::int64_t kMinTrial = 1 << 20;
 
 }  // namespace
 
 void StandardShare::joined(PeerId peer, TimePoint now) {
     peers_[peer].may_ask = !limited_;
+    if (peers_.size() == 1) trial_ = {};
     begin_turn(now);
 }
 
@@ -44,6 +47,7 @@ void StandardShare::unlimit() {
     spent_ = false;
     if (!std::exchange(limited_, false)) return;
     holder_.reset();
+    trial_ = {};
     for (auto& [id, peer] : peers_) set(id, peer, true);
 }
 
@@ -60,7 +64,10 @@ void StandardShare::sent(PeerId id, std::int64_t bytes, TimePoint now) {
     if (found == peers_.end()) return;
     Peer& peer = found->second;
     peer.active = now;
-    if (!limited_) return;
+    if (!limited_) {
+        trial_.standard += bytes;
+        return limit_if_competing(now);
+    }
     left_ -= bytes;
     if (left_ <= 0) spent_ = true;
     peer.sent_in_turn += bytes;
@@ -98,6 +105,12 @@ void StandardShare::tick(TimePoint now) {
 
 std::vector<StandardShare::Change> StandardShare::take_changes() {
     return std::exchange(changes_, {});
+}
+
+void StandardShare::limit_if_competing(TimePoint now) {
+    if (trial_.standard < std::max<std::int64_t>(piece_size_, kMinTrial)) return;
+    const Trial trial = std::exchange(trial_, {});
+    if (2 * trial.shoal * std::ssize(peers_) >= trial.standard) limit(now);
 }
 
 void StandardShare::set(PeerId id, Peer& peer, bool may_ask) {

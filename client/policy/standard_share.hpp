@@ -14,7 +14,9 @@ namespace shoal::policy {
 /// six of them each need six times as long for a piece, and nobody can pass on a part of one. So one of them
 /// may ask at a time, until it was sent a piece's worth. See docs/dev/fan-out.md.
 ///
-/// Nothing is limited until limit() says so, and from unlimit() on.
+/// Nothing is limited until they take the link from shoal peers, and from unlimit() on. Connections share a
+/// full link equally, so shoal peers that together get less than half as much as one of these are slow for
+/// another reason.
 class StandardShare {
   public:
     struct Change {
@@ -38,6 +40,7 @@ class StandardShare {
     void unlimit();
     /// Bytes that they may have on top.
     void earned(std::int64_t bytes, TimePoint now);
+    void sent_to_shoal(std::int64_t bytes) { trial_.shoal += bytes; }
     void sent(PeerId peer, std::int64_t bytes, TimePoint now);
     /// @return whether its request is to be served
     bool asks(PeerId peer, TimePoint now);
@@ -60,6 +63,13 @@ class StandardShare {
         TimePoint rests_until{};        ///< it had a turn and asked for nothing
     };
 
+    /// Bytes that were sent while nothing was limited.
+    struct Trial {
+        std::int64_t standard = 0;
+        std::int64_t shoal = 0;
+    };
+
+    void limit_if_competing(TimePoint now);
     void set(PeerId id, Peer& peer, bool may_ask);
     /// If it is nobody's turn.
     void begin_turn(TimePoint now);
@@ -71,6 +81,7 @@ class StandardShare {
     std::int64_t left_;              ///< bytes that they may have now
     std::uint64_t best_second_ = 0;  ///< bytes
     int free_seconds_ = 0;           ///< in which limit() has no effect
+    Trial trial_;
     bool limited_ = false;
     bool spent_ = false;
     std::uint64_t turns_ = 0;

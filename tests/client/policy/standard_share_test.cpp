@@ -40,6 +40,21 @@ TEST_F(StandardShareTest, LimitsNothingAtFirst) {
     EXPECT_THAT(share.take_changes(), IsEmpty());
 }
 
+TEST_F(StandardShareTest, LimitsOnlyOnceShoalPeersCompeteForTheLink) {
+    join(2);
+    const auto send_beside = [this](std::int64_t to_shoal) {
+        for (int round = 0; round < 10; ++round) {
+            share.sent_to_shoal(to_shoal);
+            for (const PeerId peer : {1U, 2U}) share.sent(peer, kPiece / 2, now);
+        }
+    };
+    send_beside(kPiece / 10);
+    EXPECT_THAT(share.take_changes(), IsEmpty());
+    send_beside(kPiece / 2);
+    EXPECT_FALSE(share.asks(1, now));
+    EXPECT_FALSE(share.asks(2, now));
+}
+
 TEST_F(StandardShareTest, LiftsTheLimitForAWhileIfTheLinkIdles) {
     join(1);
     limit();
