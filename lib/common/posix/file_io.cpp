@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <functional>
@@ -36,6 +37,8 @@ std::string read_file(const std::filesystem::path& path, std::size_t max_bytes) 
     FileDescriptor file(standard_input ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (file.get() < 0) throw file_error(name, errno);
     std::string content;
+    if (struct stat status{}; ::fstat(file.get(), &status) == 0)
+        content.reserve(std::min(static_cast<std::size_t>(status.st_size), max_bytes));
     std::array<char, 65536> buffer{};
     while (true) {
         const ssize_t n = ::read(file.get(), buffer.data(), buffer.size());
