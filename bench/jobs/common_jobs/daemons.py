@@ -77,6 +77,6 @@ def start_up(site: Site) -> None:
 
 GROUPS = {
     "listing": Group("a daemon with 10,000 torrents, which transmission-remote asks too", ("list", "list-20", "status"), listing),
-    "torrents": Group("2,000 complete torrents", ("add", "restart"), torrents),
+    "torrents": Group("2,000 complete torrents; Transmission 3.00 sleeps for 0.1 s whenever it checks one", ("add", "restart"), torrents),
     "start-up": Group("--version, and an empty daemon", ("shoal", "shoal-tracker", "torrentgen", "daemon", "list", "python"), start_up),
 }
