@@ -25,7 +25,8 @@ struct ListOptions : TorrentOptions {
 
 void run_list(const ListOptions& options) {
     const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
-        return remote::filtered(find_torrents(client, options.torrents), options.filter);
+        const auto detail = options.json ? remote::RowDetail::kUsual : remote::RowDetail::kTable;
+        return remote::filtered(find_torrents(client, options.torrents, detail), options.filter);
     });
     remote::Rows rows = all_rows(replies);
     const std::size_t found = rows.size();
@@ -53,8 +54,9 @@ void run_status(const TorrentOptions& options) {
         show_daemons(replies, options.json);
         return finish(replies);
     }
-    const auto replies = ask_daemons(
-        options.rpc, [&](remote::Rpc& client) { return find_torrents(client, options.torrents, true); });
+    const auto replies = ask_daemons(options.rpc, [&](remote::Rpc& client) {
+        return find_torrents(client, options.torrents, remote::RowDetail::kSlow);
+    });
     const remote::Rows rows = all_rows(replies);
     if (options.json) print_json(rows_json(rows, true));
     for (std::size_t i = 0; i < rows.size() && !options.json; ++i) {

@@ -51,6 +51,11 @@ Table::Table(std::vector<Column> columns) : columns_(std::move(columns)) {
     if (columns_.back().least == 0) columns_.back().least = kLeastLast;
 }
 
+void Table::add(std::vector<std::string> cells) {
+    for (std::string& cell : cells) cell = printable(cell);
+    rows_.push_back(std::move(cells));
+}
+
 std::size_t terminal_width() {
     return terminal_columns(STDOUT_FILENO);
 }
@@ -59,10 +64,11 @@ std::string Table::line(const std::vector<std::string>& cells, const std::vector
                         const std::vector<std::size_t>& shown) const {
     std::string text;
     for (const std::size_t i : shown) {
-        const std::string cell = fit(cells[i], widths[i]);
-        const std::string space(widths[i] - display_width(cell), ' ');
-        text += columns_[i].align == kRight ? space + cell : cell + space;
-        text += std::string(kGap, ' ');
+        const bool fits = display_width(cells[i]) <= widths[i];
+        const std::string cell = fits ? cells[i] : fit(cells[i], widths[i]);
+        const std::size_t space = widths[i] - display_width(cell);
+        const std::size_t before = columns_[i].align == kRight ? space : 0;
+        text.append(before, ' ').append(cell).append(space - before + kGap, ' ');
     }
     text.resize(text.find_last_not_of(' ') + 1);
     return text;
@@ -76,8 +82,7 @@ std::string Table::text(std::size_t width) const {
         widths.push_back(display_width(column.title));
     }
     for (const auto& row : rows_)
-        for (std::size_t i = 0; i < row.size(); ++i)
-            widths[i] = std::max(widths[i], display_width(printable(row[i])));
+        for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], display_width(row[i]));
     std::vector<std::size_t> shown;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         const auto used = [i](const std::vector<std::string>& row) { return !row[i].empty(); };
@@ -100,8 +105,13 @@ std::string Table::text(std::size_t width) const {
         text += (width > 0 ? fit(one, width) : one) + "\n";
     };
     add_line(titles);
-    for (std::vector<std::string> rest : rows_) {
-        for (std::string& cell : rest) cell = printable(cell);
+    for (const std::vector<std::string>& row : rows_) {
+        if (std::ranges::none_of(shown,
+                                 [&](std::size_t i) { return columns_[i].wraps && !row[i].empty(); })) {
+            add_line(row);
+            continue;
+        }
+        std::vector<std::string> rest = row;
         do {
             std::vector<std::string> cells(rest.size());
             for (const std::size_t i : shown)

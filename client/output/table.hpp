@@ -25,7 +25,7 @@ class Table {
     /// The last column may always be cut.
     explicit Table(std::vector<Column> columns);
 
-    void add(std::vector<std::string> cells) { rows_.push_back(std::move(cells)); }
+    void add(std::vector<std::string> cells);
     /// @param width  in columns of the terminal; 0: as wide as it gets
     [[nodiscard]] std::string text(std::size_t width) const;
 

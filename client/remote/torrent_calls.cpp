@@ -10,7 +10,6 @@
 
 #include "client/remote/torrent_match.hpp"
 #include "common/text/dump_json.hpp"
-#include "common/text/parse_json.hpp"
 #include "common/text/printable.hpp"
 
 namespace shoal::remote {
@@ -28,18 +27,10 @@ bool is_id(const std::string& text) {
     return is_number(text) && !text.starts_with('0');
 }
 
-Rows fetch_rows(Rpc& client, const json& ids, bool slow) {
-    static const json fields =
-        try_parse_json(R"(["id", "name", "hashString", "downloadDir", "status", "isFinished",
-        "percentDone", "recheckProgress", "sizeWhenDone", "leftUntilDone", "downloadedEver", "uploadedEver",
-        "rateDownload", "rateUpload", "downloadLimit", "downloadLimited", "uploadLimit", "uploadLimited",
-        "peersConnected", "eta", "uploadRatio", "error", "errorString", "labels", "addedDate",
-        "bandwidthPriority"])");
-    json arguments{{"fields", fields}, {"format", "table"}};
-    if (slow)
-        for (const char* ours : {"shoalSlow", "shoalWebSeeds"}) arguments["fields"].push_back(ours);
+Rows fetch_rows(Rpc& client, const json& ids, RowDetail detail) {
+    json arguments{{"fields", row_fields(detail)}, {"format", "table"}};
     if (!ids.is_null()) arguments["ids"] = ids;
-    return read_rows(client.call("torrent-get", arguments));
+    return read_rows(client.call("torrent-get", arguments), detail);
 }
 
 json ids_of(const Rows& rows) {
@@ -59,7 +50,7 @@ std::string known_hash(Rpc& client, const std::string& torrent) {
 
 /// The names of all torrents, or of only those that are meant if each word is the name of one.
 Rows candidates(Rpc& client, const std::vector<std::string>& words) {
-    json arguments{{"fields", {"id", "name", "hashString", "labels"}}, {"format", "table"}};
+    json arguments{{"fields", row_fields(RowDetail::kNames)}, {"format", "table"}};
     // An ID or a hash takes precedence over a name, and JSON has only UTF-8.
     const auto may_be_name = [](const std::string& word) {
         return !is_id(word) && !is_info_hash(word) && printable(word) == word;
@@ -67,20 +58,20 @@ Rows candidates(Rpc& client, const std::vector<std::string>& words) {
     if (std::ranges::all_of(words, may_be_name)) {
         json by_name = arguments;
         by_name["shoal-names"] = words;
-        Rows rows = read_rows(client.call("torrent-get", by_name), true);
+        Rows rows = read_rows(client.call("torrent-get", by_name), RowDetail::kNames);
         if (std::ranges::all_of(words, [&](const std::string& word) {
                 return std::ranges::contains(rows, word, &TorrentRow::name);
             }))
             return rows;
     }
-    return read_rows(client.call("torrent-get", arguments), true);
+    return read_rows(client.call("torrent-get", arguments), RowDetail::kNames);
 }
 
-Rows matching(Rpc& client, std::vector<std::string> torrents, bool slow) {
+Rows matching(Rpc& client, std::vector<std::string> torrents, RowDetail detail) {
     if (std::all_of(torrents.begin(), torrents.end(), is_number)) {
         json ids = json::array();
         for (const std::string& torrent : torrents) ids.push_back(std::stoll(torrent));
-        const Rows rows = fetch_rows(client, ids, slow);
+        const Rows rows = fetch_rows(client, ids, detail);
         const auto is_there = [&](const std::string& torrent) {
             return std::any_of(rows.begin(), rows.end(),
                                [&](const TorrentRow& row) { return std::to_string(row.id) == torrent; });
@@ -88,7 +79,7 @@ Rows matching(Rpc& client, std::vector<std::string> torrents, bool slow) {
         if (std::all_of(torrents.begin(), torrents.end(), is_there)) return rows;
     }
     for (std::string& torrent : torrents) torrent = known_hash(client, torrent);
-    Rows rows = fetch_rows(client, ids_of(match_torrents(candidates(client, torrents), torrents)), slow);
+    Rows rows = fetch_rows(client, ids_of(match_torrents(candidates(client, torrents), torrents)), detail);
     // They may have been removed meanwhile.
     return rows.empty() ? match_torrents(rows, torrents) : rows;
 }
@@ -102,9 +93,9 @@ void put(json& arguments, const std::optional<std::uint64_t>& rate, const char* 
 
 }  // namespace
 
-Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow) {
+Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, RowDetail detail) {
     const bool all = torrents.empty() || std::ranges::contains(torrents, "all");
-    return all ? fetch_rows(client, nullptr, slow) : matching(client, torrents, slow);
+    return all ? fetch_rows(client, nullptr, detail) : matching(client, torrents, detail);
 }
 
 Rows all_rows(const Replies<Rows>& replies) {

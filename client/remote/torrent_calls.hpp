@@ -13,8 +13,8 @@ namespace shoal::remote {
 
 /// The torrents that `torrents` name, see match_torrents(); none named is all. Throws Error for one that the
 /// daemon does not have, or has twice.
-/// @param slow  also asks what limits their rate, which only shoal's daemon knows
-Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents, bool slow = false);
+Rows find_torrents(Rpc& client, const std::vector<std::string>& torrents,
+                   RowDetail detail = RowDetail::kUsual);
 
 /// The rows of all daemons that answered, each with its host.
 Rows all_rows(const Replies<Rows>& replies);

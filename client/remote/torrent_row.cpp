@@ -63,7 +63,21 @@ std::string priority_text(const TorrentRow& row) {
     return priority_words().at(static_cast<std::size_t>(place));
 }
 
-std::vector<TorrentRow> read_rows(const json& answer, bool only_names) {
+json row_fields(RowDetail detail) {
+    std::vector<std::string> fields{"id", "name", "labels"};
+    if (detail != RowDetail::kTable) fields.emplace_back("hashString");
+    if (detail >= RowDetail::kTable)
+        fields.insert(fields.end(), {"status", "isFinished", "percentDone", "recheckProgress", "sizeWhenDone",
+                                     "leftUntilDone", "rateDownload", "rateUpload", "peersConnected", "eta",
+                                     "uploadRatio", "error", "errorString", "addedDate"});
+    if (detail >= RowDetail::kUsual)
+        fields.insert(fields.end(), {"downloadDir", "downloadedEver", "uploadedEver", "downloadLimit",
+                                     "downloadLimited", "uploadLimit", "uploadLimited", "bandwidthPriority"});
+    if (detail == RowDetail::kSlow) fields.insert(fields.end(), {"shoalSlow", "shoalWebSeeds"});
+    return fields;
+}
+
+std::vector<TorrentRow> read_rows(const json& answer, RowDetail detail) {
     std::vector<TorrentRow> rows;
     try {
         TorrentFields torrent(answer.at("torrents"));
@@ -71,30 +85,31 @@ std::vector<TorrentRow> read_rows(const json& answer, bool only_names) {
             TorrentRow& row = rows.emplace_back();
             row.id = torrent.at("id");
             row.name = torrent.at("name");
-            row.hash = torrent.at("hashString");
+            if (detail != RowDetail::kTable) row.hash = torrent.at("hashString");
             row.labels = torrent.at("labels").get<std::vector<std::string>>();
-            if (only_names) continue;
-            row.folder = torrent.at("downloadDir");
+            if (detail == RowDetail::kNames) continue;
             row.status = torrent.at("status");
             row.finished = torrent.at("isFinished");
             row.done = torrent.at("percentDone");
             row.checked = torrent.at("recheckProgress");
             row.size = torrent.at("sizeWhenDone");
             row.left = torrent.at("leftUntilDone");
-            row.downloaded = torrent.at("downloadedEver");
-            row.uploaded = torrent.at("uploadedEver");
             row.rate_down = torrent.at("rateDownload");
             row.rate_up = torrent.at("rateUpload");
-            if (torrent.at("downloadLimited"))
-                row.limit_down = torrent.at("downloadLimit").get<std::uint64_t>() * 1000;
-            if (torrent.at("uploadLimited"))
-                row.limit_up = torrent.at("uploadLimit").get<std::uint64_t>() * 1000;
             row.peers = torrent.at("peersConnected");
             row.eta = torrent.at("eta");
             row.ratio = torrent.at("uploadRatio");
             row.error = torrent.at("error");
             row.error_text = torrent.at("errorString");
             row.added = torrent.optional("addedDate", 0);
+            if (detail == RowDetail::kTable) continue;
+            row.folder = torrent.at("downloadDir");
+            row.downloaded = torrent.at("downloadedEver");
+            row.uploaded = torrent.at("uploadedEver");
+            if (torrent.at("downloadLimited"))
+                row.limit_down = torrent.at("downloadLimit").get<std::uint64_t>() * 1000;
+            if (torrent.at("uploadLimited"))
+                row.limit_up = torrent.at("uploadLimit").get<std::uint64_t>() * 1000;
             row.priority = torrent.optional("bandwidthPriority", 0);
             if (const json slow = torrent.optional("shoalSlow", nullptr); !slow.is_null()) {
                 row.slow_cause = slow.at("cause");

@@ -52,9 +52,18 @@ using Rows = std::vector<TorrentRow>;
 const std::vector<std::string>& priority_words();
 std::string priority_text(const TorrentRow& row);
 
+/// Which members of a row are filled.
+enum class RowDetail {
+    kNames,  ///< id, name, hash and labels
+    kTable,  ///< what a table shows, and what filters and orders need
+    kUsual,
+    kSlow,  ///< also why it is slow, which takes the daemon longer
+};
+
+/// The `fields` of a torrent-get.
+nlohmann::json row_fields(RowDetail detail);
 /// From the arguments of torrent-get's answer. Throws Error (kFailed).
-/// @param only_names  it has only id, name, hashString and labels
-std::vector<TorrentRow> read_rows(const nlohmann::json& answer, bool only_names = false);
+std::vector<TorrentRow> read_rows(const nlohmann::json& answer, RowDetail detail = RowDetail::kUsual);
 
 /// Has another torrent taken its place over, as somebody wished? Its text says which one.
 bool is_replaced(const TorrentRow& row);

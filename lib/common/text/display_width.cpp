@@ -4,6 +4,7 @@
 #include <sys/ioctl.h>
 #include <wchar.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "common/text/printable.hpp"
@@ -40,6 +41,7 @@ std::size_t take_width(std::string_view& text) {
 }  // namespace
 
 std::size_t display_width(std::string_view text) {
+    if (std::ranges::all_of(text, [](unsigned char byte) { return byte < 0x80; })) return text.size();
     const Utf8Locale locale;
     std::size_t columns = 0;
     while (!text.empty()) columns += take_width(text);

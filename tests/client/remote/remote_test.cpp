@@ -169,7 +169,7 @@ TEST(TorrentRow, ReadsAnAnswerAndRefusesAnother) {
     EXPECT_THROW(read_rows(R"({"torrents":[{}]})"_json), Error);
     EXPECT_THROW(read_rows("{}"_json), Error);
     const auto table = R"({"torrents":[["name","labels","id","hashString"],["n",[],3,"h"]]})"_json;
-    EXPECT_EQ(read_rows(table, true).at(0).id, 3);
+    EXPECT_EQ(read_rows(table, RowDetail::kNames).at(0).id, 3);
     EXPECT_THROW(read_rows(table), Error);
 }
 
