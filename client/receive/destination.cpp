@@ -204,7 +204,7 @@ void Destination::note_delivered(const Manifest& manifest, const std::vector<std
 }
 
 bool Destination::resume_delivery(const Manifest& manifest) {
-    if (&method_ == &exact_) resume_switch(path());
+    if (&method_ == &exact_) resume_switch(path(), &staging());
     if (staging().finish_delivery(record_.name) != StagingFolder::Delivery::kOver) return false;
     const std::vector<std::string> files = staging_->noted_files();
     if (!record_.is_staged() && files != paths_of(incoming_files(manifest, record_))) return false;

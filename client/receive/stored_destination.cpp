@@ -14,7 +14,7 @@ bool recover_delivery(Destination& destination, const manifest::Manifest& manife
     const bool staged = record.is_staged();
     if (staged && !is_there(destination.path()) && !is_there(staging.folder()))
         return false;  // as most torrents begin
-    if (staging.has_begun_delivery()) resume_switch(destination.path());
+    if (staging.has_begun_delivery()) resume_switch(destination.path(), &staging);
     const auto delivery = staged || record.is_partial() ? staging.finish_delivery(record.name) : kNone;
     // A delivery that replaces nothing leaves no note.
     std::error_code error;

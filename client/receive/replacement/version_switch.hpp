@@ -6,6 +6,7 @@
 
 #include "client/receive/replacement/tree_survey.hpp"
 #include "client/receive/replacement/work_directory.hpp"
+#include "client/receive/staging/staging_folder.hpp"
 #include "manifest/create.hpp"
 
 namespace shoal::client {
@@ -55,6 +56,7 @@ class VersionSwitch {
 
 /// Finishes a switch of this content whose process was killed, unless another process is changing it. Errors
 /// are logged.
-void resume_switch(const std::filesystem::path& live);
+/// @param staging  gets its content back if that switch had not begun; may be null
+void resume_switch(const std::filesystem::path& live, const StagingFolder* staging = nullptr);
 
 }  // namespace shoal::client

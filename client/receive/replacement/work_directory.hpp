@@ -61,8 +61,9 @@ class WorkDirectory {
     std::vector<Moved> finish_deliveries(const std::function<void()>& step,
                                          const std::filesystem::path& name = {}) const;
     /// Finishes the renames of deliveries that were killed, and then those deliveries.
-    void recover(const std::function<void()>& step,
-                 const std::function<void(const std::string&)>& warn) const;
+    /// @param staged  gets the tree with this `inode` back, if its renames had not begun
+    void recover(const std::function<void()>& step, const std::function<void(const std::string&)>& warn,
+                 const std::filesystem::path& staged = {}, std::uint64_t inode = 0) const;
 
   private:
     Place place_;

@@ -13,7 +13,7 @@ namespace shoal::client {
 /// Lets the run after a crash see whether a delivery has happened. It is the line "INODE 0", a line "0 PATH"
 /// for each of the files, and then encode_steps().
 struct DeliveryNote {
-    std::uint64_t inode = 0;           ///< of content that is renamed to a free name
+    std::uint64_t inode = 0;           ///< of the staged content
     std::vector<std::string> files{};  ///< if only some files of the torrent are delivered
     std::vector<UpdateStep> steps{};   ///< that change existing content
 

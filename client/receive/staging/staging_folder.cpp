@@ -187,7 +187,8 @@ void StagingFolder::deliver(const std::string& name, const std::vector<std::stri
 void StagingFolder::deliver(const std::string& name, const std::vector<std::string>& files,
                             const UpdatePlan& plan, const std::function<void()>& renames) {
     plain_ = false;
-    DeliveryNote{0, files, order_steps(plan, content(name), target_ / name)}.save(folder_ / kDelivery);
+    DeliveryNote{inode_of(content(name)), files, order_steps(plan, content(name), target_ / name)}.save(
+        folder_ / kDelivery);
     renames();
     follow_delivery(name, files.empty());
 }
@@ -210,6 +211,10 @@ bool StagingFolder::has_begun_delivery() const {
 
 std::vector<std::string> StagingFolder::noted_files() const {
     return DeliveryNote::load(folder_ / kDelivery).value_or(DeliveryNote()).files;
+}
+
+std::uint64_t StagingFolder::noted_inode() const {
+    return DeliveryNote::load(folder_ / kDelivery).value_or(DeliveryNote()).inode;
 }
 
 StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) {

@@ -105,6 +105,19 @@ TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
     EXPECT_EQ(fs::file_size(folder / "to/show.extra.2/result"), kPieceSize);
 }
 
+TEST_F(DestinationTest, KeepsTheDownloadOfASwitchThatWasKilledBeforeItsFirstRename) {
+    write(destination.path() / "a", "x");
+    write(staged("a"), "12");
+    destination.allow_replacing();
+    const fs::path delivery = (push_record_of({folder / "to", "show"}) += ".work") / "1.extra";
+    destination.staging().deliver("show", {}, plan_update({"a"}, {}), [] {});
+    fs::create_directories(delivery);
+    fs::rename(destination.staging().content("show"), delivery / "transit");
+    EXPECT_FALSE(destination.resume_delivery(parsed));
+    EXPECT_EQ(fs::file_size(staged("a")), 2 * kPieceSize);
+    EXPECT_EQ(fs::file_size(destination.path() / "a"), kPieceSize);
+}
+
 TEST_F(DestinationTest, NeverWritesThroughALinkInTheStagingDirectory) {
     write(folder / "mine", "1");
     write(folder / "other", "");
