@@ -55,9 +55,7 @@ void SeedingReport::on_rechecked(const Seed& seed, const std::string& change) {
 }
 
 void SeedingReport::on_changed(const Seed& seed, const std::string& change) {
-    on_failed(seed, Error(ExitCode::kMismatch, seed.content.string(),
-                          "changed while it was being seeded: " + change,
-                          "create a new torrent, or restore the original content"));
+    on_failed(seed, changed_while_seeded(seed.content, change));
 }
 
 }  // namespace shoal::client

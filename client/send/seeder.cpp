@@ -3,13 +3,10 @@
 #include <poll.h>
 
 #include <algorithm>
-
-#include <tuple>
 #include <utility>
+
 #include "client/content/existing_content.hpp"
 #include "client/metainfo/resolve.hpp"
-#include "common/base/digest.hpp"
-#include "common/text/hex.hpp"
 
 namespace shoal::client {
 
@@ -47,7 +44,9 @@ TorrentId Seeder::add(Seed seed) {
     if (seed.reader) spec.draft.read = std::bind_front(&ReadAhead::read, seed.reader);
     spec.peers = resolve_peers(options_.peers);
     const TorrentId torrent = swarm().add(spec);
-    served_.emplace(torrent, Served{std::move(seed)});
+    ServedTorrent files(*swarm_, torrent, std::move(seed.watch),
+                        std::bind_front(&Seeder::recheck, this, torrent));
+    served_.emplace(torrent, Served{std::move(seed), std::move(files)});
     if (!items_.empty()) swarm_->tell_peers(items_);
     return torrent;
 }
@@ -74,21 +73,15 @@ bool Seeder::is_intact(TorrentId torrent, std::uint32_t piece) const {
     const Seed& seed = served_.at(torrent).seed;
     if (seed.reader || piece >= seed.facts.pieces) return true;
     const manifest::Manifest parsed = manifest::parse_manifest(seed.manifest, seed.facts.name);
-    const hashing::Content content = content_of(parsed, seed.content);
-    const std::uint64_t offset = std::uint64_t{piece} * parsed.piece_size;
-    std::string bytes(std::min<std::uint64_t>(parsed.piece_size, content.size() - offset), '\0');
-    hashing::ReadPolicy policy;
-    hashing::ContentReader reader(content, policy);
-    reader.seek(offset);
-    reader.read(reinterpret_cast<std::byte*>(bytes.data()), bytes.size());
-    constexpr std::size_t kHash = sizeof(hashing::Sha1Digest);
-    return sha1_hex(bytes) == hex(manifest::v1_hashes_of(seed.manifest).substr(piece * kHash, kHash));
+    std::vector<bool> others(seed.facts.pieces, true);
+    others[piece] = false;
+    return matching_pieces(seed.manifest, parsed, seed.content, std::move(others), {})[piece];
 }
 
 Seed Seeder::withdraw(TorrentId torrent) {
     uploaded_ += swarm_->status(torrent).uploaded;
     swarm_->remove(torrent);
-    rechecks_.erase(torrent);
+    suspects_.erase(torrent);
     return std::move(served_.extract(torrent).mapped().seed);
 }
 
@@ -124,9 +117,7 @@ void Seeder::step(std::chrono::milliseconds timeout, int wake_fd) {
         put_items_at_ = now + 10s;  // at first the DHT knows few nodes
         for (const std::string& item : items_.begin()->second) swarm_->put_item(item);
     }
-    const auto ended =
-        std::ranges::find_if(rechecks_, [](const auto& one) { return one.second.has_ended(); });
-    if (ended != rechecks_.end()) end_recheck(ended->first);
+    for (const TorrentId torrent : std::vector(suspects_.begin(), suspects_.end())) poll_check(torrent);
 }
 
 void Seeder::handle(const Event& event) {
@@ -144,16 +135,9 @@ void Seeder::handle(const Event& event) {
     const auto* failure = std::get_if<TorrentFailed>(&event);
     if (failure == nullptr || !served_.contains(failure->torrent)) return;
     Served& served = served_.at(failure->torrent);
-    if (!served.change.empty()) return;
-    ContentWatch& watch = served.seed.watch;
+    if (served.files.is_suspect()) return;
+    if (failure->content_changed) return served.files.on_failed(*failure);
     const std::string name = failure->path.empty() ? served.seed.facts.name : failure->path;
-    // One change fails many reads, and some of them are reported only after the recheck.
-    if (failure->content_changed) {
-        const std::string change = served.rechecks > 0 && !failure->damaged_piece
-                                       ? watch.changed(watch.files(), false)
-                                       : name + " " + failure->why;
-        return change.empty() ? swarm_->retry(failure->torrent) : suspect(failure->torrent, change);
-    }
     listener_.on_failed(withdraw(failure->torrent), failure->error_number != 0
                                                         ? file_error(name, failure->error_number)
                                                         : Error(ExitCode::kFailed, name, failure->why));
@@ -166,37 +150,37 @@ void Seeder::poll_files() {
         const auto next = served_.upper_bound(last_polled_);
         auto& [torrent, served] = next == served_.end() ? *served_.begin() : *next;
         last_polled_ = torrent;
-        if (served.change.empty()) suspect(torrent, served.seed.watch.changed(kFilesPerPoll, false));
+        served.files.poll_files(kFilesPerPoll);
     }
 }
 
-void Seeder::suspect(TorrentId torrent, const std::string& change) {
-    if (change.empty()) return;
+BackgroundCheck::Work Seeder::recheck(TorrentId torrent) {
+    suspects_.insert(torrent);
     Served& served = served_.at(torrent);
-    if (served.seed.reader || served.rechecks++ == options_.max_rechecks)
-        return listener_.on_changed(withdraw(torrent), change);
-    served.change = change;
-    swarm_->pause(torrent);
     const Seed& seed = served.seed;
-    rechecks_.emplace(torrent,
-                      recheck_served(seed.manifest, manifest::parse_manifest(seed.manifest, seed.facts.name),
-                                     seed.content));
+    if (seed.reader || served.rechecks++ == options_.max_rechecks) return nullptr;
+    return recheck_served(seed.manifest, manifest::parse_manifest(seed.manifest, seed.facts.name),
+                          seed.content);
 }
 
-void Seeder::end_recheck(TorrentId torrent) {
+void Seeder::poll_check(TorrentId torrent) {
     Served& served = served_.at(torrent);
-    const std::string change = std::exchange(served.change, {});
-    CheckResult result;
+    std::optional<ServedTorrent::Change> change;
     try {
-        result = rechecks_.extract(torrent).mapped().take();
+        change = served.files.poll_check();
     } catch (const Error& error) {
         return listener_.on_failed(withdraw(torrent), error);
     }
-    if (!result.differs.empty())
-        return listener_.on_changed(withdraw(torrent), change + ", " + result.differs);
-    served.seed.watch = std::move(*result.stamps);
-    swarm_->retry(torrent);
-    listener_.on_rechecked(served.seed, change);
+    if (!change) return;
+    if (!change->matches) return listener_.on_changed(withdraw(torrent), change->what);
+    suspects_.erase(torrent);
+    listener_.on_rechecked(served.seed, change->what);
+}
+
+std::uint64_t Seeder::bytes_rechecked() const {
+    const BackgroundCheck* const check =
+        rechecking() ? served_.at(*suspects_.begin()).files.check() : nullptr;
+    return check != nullptr ? check->progress().bytes_done : 0;
 }
 
 TorrentStatus Seeder::status() const {

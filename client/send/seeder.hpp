@@ -4,10 +4,11 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <set>
 
-#include "client/content/background_check.hpp"
 #include "client/send/seed.hpp"
 #include "client/swarm/swarm.hpp"
+#include "client/torrent/served_torrent.hpp"
 #include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
@@ -35,8 +36,7 @@ class SeedListener {
     virtual void on_failed(const Seed& seed, const Error& error) = 0;
 };
 
-/// Serves complete torrents from one session. When a file is touched, it pauses that torrent and hashes the
-/// content in the background, because peers ban a sender of wrong pieces. For one thread.
+/// Serves complete torrents from one session, and watches their files. For one thread.
 class Seeder {
   public:
     Seeder(SeedingOptions options, SeedListener& listener)
@@ -61,26 +61,23 @@ class Seeder {
     /// Reads a piece of a v1 torrent again. Returns false if it differs from its hash, as after a write
     /// through a mapping.
     [[nodiscard]] bool is_intact(TorrentId torrent, std::uint32_t piece) const;
-    [[nodiscard]] bool rechecking() const { return !rechecks_.empty(); }
-    [[nodiscard]] std::uint64_t bytes_rechecked() const {
-        return rechecking() ? rechecks_.begin()->second.progress().bytes_done : 0;
-    }
+    [[nodiscard]] bool rechecking() const { return !suspects_.empty(); }
+    [[nodiscard]] std::uint64_t bytes_rechecked() const;
     /// The sum of the served torrents. Its upload also counts those that were removed.
     [[nodiscard]] TorrentStatus status() const;
 
   private:
     struct Served {
-        Seed seed;
+        Seed seed;  ///< without its watch, which `files` has
+        ServedTorrent files;
         TorrentStatus status{};  ///< from activity events, which only many torrents need
-        std::string change{};    ///< why it is paused for a recheck
         int rechecks = 0;
     };
 
     void handle(const Event& event);
     void poll_files();
-    /// @param change  names the file; empty: nothing has changed
-    void suspect(TorrentId torrent, const std::string& change);
-    void end_recheck(TorrentId torrent);
+    BackgroundCheck::Work recheck(TorrentId torrent);
+    void poll_check(TorrentId torrent);
     Seed withdraw(TorrentId torrent);
 
     SeedingOptions options_;
@@ -91,7 +88,7 @@ class Seeder {
     std::chrono::steady_clock::time_point put_items_at_;
     std::map<std::string, std::vector<std::string>> items_;
     std::uint64_t uploaded_ = 0;  ///< by removed torrents
-    std::map<TorrentId, BackgroundCheck> rechecks_;
+    std::set<TorrentId> suspects_;
     std::unique_ptr<Swarm> swarm_;  ///< ends before the snapshots are deleted
 };
 

@@ -121,7 +121,6 @@ shoal_unit_test(client_tests
     receive/download/download_test.cpp
     receive/download/linger_rule_test.cpp
     receive/download/progress_sum_test.cpp
-    receive/download/seed_after_download_test.cpp
     receive/download/tracker_health_test.cpp
     session/discovery/lsd_message_test.cpp
     session/dormant/announcer_test.cpp

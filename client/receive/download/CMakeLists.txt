@@ -8,8 +8,7 @@ add_library(shoal_download STATIC
   replaced_files.cpp
   resumed_pieces.cpp
   saved_download.cpp
-  seed_after_download.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download
-  PUBLIC shoal_content shoal_receive shoal_session shoal_webseed shoal_metainfo shoal_manifest shoal_common
+  PUBLIC shoal_content shoal_receive shoal_session shoal_torrent shoal_webseed shoal_metainfo shoal_manifest shoal_common
   PRIVATE shoal_hashing shoal_hooks shoal_warnings)

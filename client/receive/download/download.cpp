@@ -252,7 +252,37 @@ void Download::add_to_swarm(TorrentSpec spec) {
 void Download::serve(TimePoint now) {
     phase_ = Phase::kSeeding;
     transfer_.stop_web_seeds();
-    seed_.begin(transfer_.id(), now, now - started_);
+    linger_.begin(now, now - started_, !content_.manifest.trackers.empty() || !options_.trackers.empty());
+    served_.emplace(swarm_, transfer_.id(),
+                    ContentWatch(destination_.wanted(content_.manifest), destination_.path()), [this] {
+                        return recheck_served(content_.source.manifest,
+                                              destination_.wanted(content_.manifest), destination_.path());
+                    });
+}
+
+void Download::poll_seeding(TimePoint now) {
+    constexpr std::size_t kFilesPerPoll = 200;
+    const TorrentStatus status = read_status(now);
+    if (claim_.is_asked_to_leave()) return finish();
+    if (const auto change = served_->poll_check(); change && !change->matches)
+        throw changed_while_seeded(destination_.path(), change->what);
+    if (const BackgroundCheck* const check = served_->check()) claim_.checking()(check->progress());
+    served_->poll_files(kFilesPerPoll);
+    const auto action = served_->is_suspect() ? LingerRule::Action::kStay : linger_.poll(status, now);
+    if (action == LingerRule::Action::kLeave) return finish();
+    if (action == LingerRule::Action::kAnnounce) swarm_.reannounce(transfer_.id());
+    if (now - last_report_ >= kReportEvery) report(status, now);
+}
+
+void Download::on_seeding_failed(const TorrentFailed& failure, TimePoint now) {
+    if (failure.content_changed) return served_->on_failed(failure);
+    // Reads fail at the very moment of the delivery, and each of them is reported.
+    const bool first = !first_retry_;
+    if (first) first_retry_ = now;
+    if (first || (failure.error_number == ENOENT && now - *first_retry_ < 1s))
+        return swarm_.retry(transfer_.id());
+    listener_.on_warning(fmt::format("seeding stopped: {}: {}", failure.path, failure.why));
+    finish();
 }
 
 void Download::handle(const Event& event, TimePoint now) {
@@ -289,7 +319,7 @@ void Download::dispatch(const Event& event, TimePoint now) {
         on_failed(*failure, now);
     } else if (std::holds_alternative<TrackerAnswered>(event)) {
         health_.trackers().answered();
-        if (phase_ == Phase::kFlushing || phase_ == Phase::kSeeding) seed_.on_tracker_answered();
+        if (phase_ == Phase::kFlushing || phase_ == Phase::kSeeding) linger_.on_tracker_answered();
     } else if (const auto* const tracker = std::get_if<TrackerFailed>(&event)) {
         health_.trackers().failed(fmt::format("{}: {}", tracker->url, tracker->why), now);
     } else if (const auto* const rejected = std::get_if<PieceRejected>(&event)) {
@@ -362,10 +392,7 @@ void Download::on_resume_data(const ResumeDataReady& data) {
 
 void Download::on_failed(const TorrentFailed& failure, TimePoint now) {
     if (failure.writes_lost) throw LostWriteError(failure.path, failure.error_number);
-    if (phase_ == Phase::kSeeding) {
-        if (!seed_.on_failed(failure, now)) finish();
-        return;
-    }
+    if (phase_ == Phase::kSeeding) return on_seeding_failed(failure, now);
     if (phase_ == Phase::kStopping) return;
     if (growing() && Transfer::suggests_damage(failure) && transfer_.is_damaged(content_.manifest))
         return repair(now);
@@ -405,9 +432,7 @@ void Download::tick(TimePoint now) {
             claim_.checking()(transfer_.check()->progress());
             restarts_timeout_ = true;
         } else if (phase_ == Phase::kSeeding) {
-            const TorrentStatus status = read_status(now);
-            if (!seed_.poll(status, now)) return finish();
-            if (now - last_report_ >= kReportEvery) report(status, now);
+            poll_seeding(now);
         } else if (now - last_report_ >= kReportEvery) {
             const TorrentStatus status = read_status(now);
             report(status, now);

@@ -10,15 +10,15 @@
 #include "client/receive/download/download_health.hpp"
 #include "client/receive/download/replaced_files.hpp"
 #include "client/receive/download/resumed_pieces.hpp"
-#include "client/receive/download/seed_after_download.hpp"
 #include "client/receive/transfer.hpp"
+#include "client/torrent/served_torrent.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::client {
 
-/// Transfers one torrent to the destination that a DownloadClaim obtains, delivers it, and passes it to a
-/// SeedAfterDownload. Its owner gives each event of the swarm to handle(), and calls tick() a few times a
-/// second.
+/// Transfers one torrent to the destination that a DownloadClaim obtains, delivers it, and serves it until
+/// the LingerRule lets it leave. Its owner gives each event of the swarm to handle(), and calls tick() a few
+/// times a second.
 class Download {
   public:
     using TimePoint = std::chrono::steady_clock::time_point;
@@ -81,6 +81,9 @@ class Download {
     void repair(TimePoint now, const std::string& what = "a file");
     void add_to_swarm(TorrentSpec spec);
     void serve(TimePoint now);
+    /// Throws Error (kMismatch) if the content has changed.
+    void poll_seeding(TimePoint now);
+    void on_seeding_failed(const TorrentFailed& failure, TimePoint now);
 
     /// Ignores the events that only a daemon needs.
     void dispatch(const Event& event, TimePoint now);
@@ -125,7 +128,9 @@ class Download {
 
     ReplacedFiles replaced_;
     DownloadHealth health_;
-    SeedAfterDownload seed_{swarm_, claim_};
+    LingerRule linger_{options_.goals};
+    std::optional<ServedTorrent> served_;
+    std::optional<TimePoint> first_retry_;  ///< of a read that has failed while it was seeding
     webseed::WebSeedWatch web_seed_watch_{options_.web_seeds};
     Transfer transfer_{destination_};
 };

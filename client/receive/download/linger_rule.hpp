@@ -3,6 +3,8 @@
 #include <chrono>
 #include <optional>
 
+#include "client/swarm/torrent_status.hpp"
+
 namespace shoal::client {
 
 /// What the user asked for, instead of the rule below. The first goal that is reached ends the seeding.
@@ -14,30 +16,37 @@ struct SeedingGoals {
     [[nodiscard]] bool any() const { return seed_for || ratio || peers_done; }
 };
 
-/// What a finished download sees of the swarm.
-struct SwarmInSight {
-    int leechers_connected = 0;           ///< peers that still lack pieces
-    bool awaiting_tracker = false;        ///< the announce that we are complete has no answer yet
-    std::optional<int> leechers_counted;  ///< by the tracker's latest answer; nothing without an answer
-    int peers_done = 0;                   ///< other peers that have everything
-    double ratio = 0;                     ///< bytes sent / bytes of content
-};
-
 /// When a finished `get` may leave the swarm. A swarm whose hosts leave at once starves the last ones, so
 /// without a goal it stays while somebody needs it: at most as long as its own download took, and that at
 /// least 10 s.
 class LingerRule {
   public:
-    using Duration = std::chrono::milliseconds;
+    using TimePoint = std::chrono::steady_clock::time_point;
+    enum class Action { kStay, kAnnounce, kLeave };
 
-    LingerRule(const SeedingGoals& goals, Duration download_took)
-        : goals_(goals), download_took_(download_took) {}
+    explicit LingerRule(const SeedingGoals& goals) : goals_(goals) {}
 
-    [[nodiscard]] bool may_leave(Duration since_done, const SwarmInSight& swarm) const;
+    /// Call it for each answer since the last piece arrived, also before begin().
+    void on_tracker_answered() { tracker_answered_ = true; }
+    void begin(TimePoint now, TimePoint::duration download_took, bool has_trackers);
+    /// Call it a few times a second.
+    Action poll(const TorrentStatus& status, TimePoint now);
 
   private:
+    [[nodiscard]] bool may_leave(const TorrentStatus& status, TimePoint::duration since_done) const;
+    [[nodiscard]] bool tracker_sees_leechers(const TorrentStatus& status) const {
+        return tracker_answered_ && status.tracker_leechers.value_or(0) > 0;
+    }
+
     SeedingGoals goals_;
-    Duration download_took_;
+    TimePoint begun_{};
+    TimePoint::duration download_took_{};
+    bool has_trackers_ = false;
+    bool tracker_answered_ = false;
+    int peers_done_ = 0;  ///< the most that were ever counted
+    TimePoint last_announce_{};
+    /// It begins short, because the hosts of a swarm finish together, and doubles with each announce.
+    std::chrono::seconds announce_after_{2};
 };
 
 }  // namespace shoal::client
