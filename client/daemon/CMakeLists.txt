@@ -59,8 +59,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/torrent_table.cpp
   torrents/torrent_upkeep.cpp
   torrents/torrent_views.cpp
-  torrents/traffic.cpp
-  torrents/web_seed_rounds.cpp)
+  torrents/traffic.cpp)
 target_link_libraries(shoal_swarm_engine
   PUBLIC shoal_client_fleet shoal_daemon shoal_session shoal_webseed shoal_receive shoal_manifest shoal_follow shoal_mirror
   PRIVATE shoal_metainfo shoal_warnings nlohmann_json::nlohmann_json)

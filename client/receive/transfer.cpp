@@ -166,23 +166,23 @@ bool Transfer::deliver(const manifest::Manifest& manifest, DeliveryOptions optio
     return true;
 }
 
-void Transfer::start_web_seeds(webseed::WebSeedWatch& watch, const std::string& manifest_bytes,
+void Transfer::start_web_seeds(WebSeedProber& prober, const std::string& manifest_bytes,
                                const manifest::Manifest& manifest, WebSeeds::OnFailure on_failure,
-                               WebSeeds::TimePoint now) {
-    if (manifest.web_seeds.empty()) return;
-    web_seeds_ = std::make_unique<WebSeeds>(
-        id_, watch,
-        WebSeeds::Actions{std::bind_front(&Swarm::remove_web_seeds, swarm_, id_),
-                          std::bind_front(&Swarm::add_web_seed, swarm_, id_),
-                          std::bind_front(&Swarm::remove_web_seed, swarm_, id_), std::move(on_failure)});
-    web_seeds_->begin(manifest.web_seeds, manifest.single_file, manifest_bytes, now);
+                               StoreSeed::OnFailure on_store_failure, WebSeeds::TimePoint now) {
+    if (!manifest.web_seeds.empty())
+        web_seeds_ = std::make_unique<WebSeeds>(*swarm_, id_, prober, manifest, manifest_bytes,
+                                                std::move(on_failure), now);
+    if (on_store_failure && !sources::store_url(manifest.source).empty() && !manifest.info_hash_v1.empty())
+        store_ =
+            std::make_unique<StoreSeed>(*swarm_, id_, manifest_bytes, manifest,
+                                        destination_.record().file_choices, std::move(on_store_failure), now);
 }
 
-void Transfer::start_store(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                           StoreSeed::OnFailure on_failure, StoreSeed::TimePoint now) {
-    if (sources::store_url(manifest.source).empty() || manifest.info_hash_v1.empty()) return;
-    store_ = std::make_unique<StoreSeed>(*swarm_, id_, manifest_bytes, manifest,
-                                         destination_.record().file_choices, std::move(on_failure), now);
+void Transfer::poll_web_seeds(WebSeeds::TimePoint now, bool starving) {
+    if (store_) store_->work(now);
+    if (!web_seeds_) return;
+    web_seeds_->poll();
+    web_seeds_->tick(now, starving);
 }
 
 void Transfer::stop_web_seeds() {

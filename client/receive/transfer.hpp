@@ -72,18 +72,24 @@ class Transfer {
     /// Calls Destination::deliver(), once check_for_delivery() has returned kIntact.
     bool deliver(const manifest::Manifest& manifest, DeliveryOptions options);
 
-    void start_web_seeds(webseed::WebSeedWatch& watch, const std::string& manifest_bytes,
+    /// Also starts the store that a release was published from.
+    /// @param on_store_failure  null unless the manifest is that of a signed release
+    void start_web_seeds(WebSeedProber& prober, const std::string& manifest_bytes,
                          const manifest::Manifest& manifest, WebSeeds::OnFailure on_failure,
-                         WebSeeds::TimePoint now);
-    /// Only for a signed release. Does nothing unless it was published from a store.
-    void start_store(const std::string& manifest_bytes, const manifest::Manifest& manifest,
-                     StoreSeed::OnFailure on_failure, StoreSeed::TimePoint now);
+                         StoreSeed::OnFailure on_store_failure, WebSeeds::TimePoint now);
+    [[nodiscard]] bool has_web_seeds() const { return web_seeds_ || store_; }
+    /// Call it once a second, and ten times as often while the store is_fetching().
+    /// @param starving  see WebSeeds::tick()
+    void poll_web_seeds(WebSeeds::TimePoint now, bool starving);
+    void web_seed_failed(const WebSeedFailed& failure, WebSeeds::TimePoint now) {
+        if (web_seeds_) web_seeds_->failed(failure.url, failure.why, now);
+    }
     /// Stops the store too.
     void stop_web_seeds();
     /// Null unless it is started.
-    [[nodiscard]] StoreSeed* store() const { return store_.get(); }
+    [[nodiscard]] const StoreSeed* store() const { return store_.get(); }
     /// Null unless they are started.
-    [[nodiscard]] WebSeeds* web_seeds() const { return web_seeds_.get(); }
+    [[nodiscard]] const WebSeeds* web_seeds() const { return web_seeds_.get(); }
     /// Announces ahead of time if the ReannounceRule says so.
     void ask_for_peers(ReannounceRule::Duration without_progress, bool trackers_failed);
     /// Returns true if the piece had blocks of an older version, so that the chunk index is wrong. The owner

@@ -2,17 +2,28 @@
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
-#include "client/webseed/web_seed_watch.hpp"
+#include "client/swarm/swarm.hpp"
+#include "client/webseed/web_seed_look.hpp"
+#include "common/posix/thread_pool.hpp"
 
 namespace shoal::client {
+
+/// Probes the web seeds of any number of downloads, one after the other. It outlives their WebSeeds.
+struct WebSeedProber {
+    webseed::Rules rules;
+    ThreadPool thread{1};
+};
 
 /// The web seeds of one download: looks at them before they are asked and when they fail, and keeps why.
 ///
@@ -22,20 +33,10 @@ class WebSeeds {
   public:
     using TimePoint = std::chrono::steady_clock::time_point;
     using OnFailure = std::function<void(const std::string& url, const webseed::Finding& finding)>;
-    /// What the owner does with a web seed.
-    struct Actions {
-        std::function<void()> hold;                          ///< ask none of the manifest's
-        std::function<void(const std::string& url)> add;     ///< ask it from now on
-        std::function<void(const std::string& url)> remove;  ///< ask it no more
-        OnFailure failed;
-    };
+    WebSeeds(Swarm& swarm, TorrentId torrent, WebSeedProber& prober, const manifest::Manifest& manifest,
+             const std::string& manifest_bytes, OnFailure on_failure, TimePoint now);
+    ~WebSeeds() { stop_.request_stop(); }
 
-    /// @param torrent  marks the reports of `watch` that are for this one
-    WebSeeds(std::uint64_t torrent, webseed::WebSeedWatch& watch, Actions actions)
-        : torrent_(torrent), watch_(watch), actions_(std::move(actions)) {}
-
-    void begin(const std::vector<std::string>& urls, bool single_file, const std::string& manifest,
-               TimePoint now);
     /// The swarm says that this one failed.
     void failed(const std::string& url, const std::string& why, TimePoint now);
     /// A piece that may have come from one of them is wrong.
@@ -43,7 +44,9 @@ class WebSeeds {
     /// @param starving  nothing arrives: all are looked at again from time to time, and who is well is asked
     /// anew
     void tick(TimePoint now, bool starving);
-    void take(const webseed::WebSeedWatch::Report& report);
+    /// Calls take() for the probes that have ended.
+    void poll();
+    void take(const std::string& url, webseed::Finding finding);
     /// Why, by URL, of those that fail now.
     [[nodiscard]] std::map<std::string, std::string> failures() const;
     /// The same as one text; empty: none does.
@@ -52,23 +55,32 @@ class WebSeeds {
   private:
     struct Seed {
         std::string asked;  ///< what the swarm asks; empty: it does not yet
-        std::string why;    ///< empty: it has not failed
-        std::string swarms_words;
+        std::string why{};  ///< empty: it has not failed
+        std::string swarms_words{};
         bool wrong_bytes = false;  ///< it may answer well, and yet is of no use
         bool starving = false;     ///< it is looked at because nothing arrives
-        TimePoint looked{};
+        TimePoint probed_at{};
+    };
+    struct Probe {
+        std::string url;
+        std::optional<std::uint32_t> piece;
+        std::future<webseed::Finding> finding;
     };
 
-    void look(const std::string& url, Seed& seed, TimePoint now);
+    /// @param piece  is also compared with its hash
+    void probe(const std::string& url, std::optional<std::uint32_t> piece = std::nullopt);
     /// libtorrent asks nobody again for a file that it was refused once, be it by a 503 or by a link that has
     /// expired. Only a web seed that is new to it is asked.
     void ask_anew(const Seed& seed);
 
-    std::uint64_t torrent_;
-    webseed::WebSeedWatch& watch_;
-    Actions actions_;
+    Swarm& swarm_;
+    TorrentId torrent_;
+    WebSeedProber& prober_;
+    OnFailure on_failure_;
     std::shared_ptr<const std::string> manifest_;
-    bool single_file_ = true;
+    bool single_file_;
+    std::deque<Probe> probes_;  ///< in the order in which they end
+    std::stop_source stop_;
     std::map<std::string, Seed> seeds_;                   ///< by URL as the manifest has it
     std::set<std::pair<std::string, std::string>> told_;  ///< URL and reason
     std::set<std::uint32_t> compared_;                    ///< pieces

@@ -5,7 +5,6 @@
 #include "client/daemon/torrents/session_settings.hpp"
 #include "client/daemon/torrents/staging_pool.hpp"
 #include "client/daemon/torrents/torrent_outcomes.hpp"
-#include "client/daemon/torrents/web_seed_rounds.hpp"
 
 namespace shoal::daemon {
 
@@ -16,7 +15,7 @@ struct EngineParts {
     StateStore& store;
     Clock clock;
     LocalTime local_time;
-    webseed::Rules web_seed_rules;
+    client::WebSeedProber prober;
     TorrentTable torrents{};
     JoinQueue queue{torrents};
     PromisedSpace space{};
@@ -30,7 +29,6 @@ struct EngineParts {
     StateSaver saver{torrents, store, health, swarm, outcomes.guard(), clock};
     ContentPlaces places{torrents, store, saver, swarm};
     StagingPool staging{saver, queue};
-    WebSeedRounds web_seeds{torrents, store, web_seed_rules, outcomes.guard()};
     client::FlushQueue flushes{};
 };
 

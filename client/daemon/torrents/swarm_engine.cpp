@@ -20,7 +20,7 @@ constexpr std::int64_t kStateRetry = 5;  // seconds between attempts while the s
 
 SwarmEngine::SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions options, Clock clock,
                          LocalTime local_time)
-    : parts_{swarm, store, std::move(clock), std::move(local_time), options.web_seeds} {
+    : parts_{swarm, store, std::move(clock), std::move(local_time), {options.web_seeds}} {
     reconfigure(std::move(options));
 }
 
@@ -55,7 +55,7 @@ void SwarmEngine::tick() {
         parts_.session_state.save();
     if (retry && parts_.health.torrents_behind()) parts_.saver.save_all();
     starter_.dial_resolved_peers();
-    parts_.web_seeds.tick();
+    starter_.poll_web_seeds();
     rounds_.tick();
     parts_.removals.tick(parts_.clock());
     if (ticks_ % kReadRetry == 0) resume_readable();
@@ -93,7 +93,7 @@ void SwarmEngine::take_flushes() {
 }
 
 bool SwarmEngine::join_next() {
-    parts_.web_seeds.work();
+    if (deadline() && std::chrono::steady_clock::now() >= *deadline()) starter_.poll_web_seeds();
     for (const client::FileJobs::Ended& job : starter_.jobs().take()) {
         Torrent* const torrent = parts_.torrents.find(job.id);
         if (torrent == nullptr) continue;
@@ -207,7 +207,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     parts_.space.update(torrent);
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
-        parts_.web_seeds.begin(torrent);
+        starter_.start_web_seeds(torrent);
     torrent.activity_at = parts_.clock();
     parts_.traffic.update(torrent);
     if (!torrent.watch) {

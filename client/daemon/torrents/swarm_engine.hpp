@@ -36,7 +36,9 @@ class SwarmEngine : public Engine {
     /// @return whether more could at once
     bool join_next();
     /// When join_next() has to be called at the latest.
-    [[nodiscard]] auto deadline() const { return parts_.web_seeds.deadline(); }
+    [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> deadline() const {
+        return starter_.deadline();
+    }
     /// A part of that: continues the deliveries whose content has reached the disk.
     void take_flushes();
     /// Readable when join_next() has something to do that no event tells of.
@@ -176,8 +178,8 @@ class SwarmEngine : public Engine {
         parts_.saver.write_soon(torrent, resume);
     }
     void on(Torrent& torrent, const client::ResumeDataFailed&) { parts_.saver.no_answer(torrent); }
-    void on(Torrent& torrent, const client::WebSeedFailed& failed) {
-        parts_.web_seeds.failed(torrent, failed);
+    static void on(Torrent& torrent, const client::WebSeedFailed& failed) {
+        torrent.transfer.web_seed_failed(failed, std::chrono::steady_clock::now());
     }
     void update(Torrent& torrent, const client::TorrentActivity& activity);
 

@@ -200,7 +200,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     if (record.started) torrent.started_at = parts_.clock();
     torrent.activity.paused = !record.started;
     if (!record.trackers.empty()) parts_.swarm.set_trackers(torrent.transfer.id(), record.trackers);
-    if (record.started && !spec.dormant) parts_.web_seeds.begin(torrent);
+    if (record.started && !spec.dormant) start_web_seeds(torrent);
 }
 
 void TorrentStarter::withdraw(Torrent& torrent) {
@@ -443,6 +443,41 @@ void TorrentStarter::take_metadata(Torrent& torrent, const manifest::Manifest& f
     parts_.store.save_manifest(torrent.record.number, manifest_bytes);
     join(torrent, manifest_bytes);
     parts_.saver.touch(torrent);
+}
+
+void TorrentStarter::start_web_seeds(Torrent& torrent) {
+    const bool is_release = torrent.record.role == TorrentRole::kRelease;
+    if (!(torrent.has_web_seeds || is_release) || torrent.transfer.has_web_seeds() || torrent.complete())
+        return;
+    const auto facts = facts_of(parts_.store, torrent);
+    const auto bytes = parts_.store.manifest(torrent.number());
+    if (!facts || !bytes) return;
+    const auto warn = [&torrent](const std::string& url, const webseed::Finding& finding) {
+        log::warning("web seed failed", {torrent.log_name(), {"url", url}, {"why", finding.why}});
+    };
+    const auto warn_store = [&torrent](const std::string& url, const std::string& why) {
+        log::warning("the store cannot supply a release", {torrent.log_name(), {"url", url}, {"why", why}});
+    };
+    torrent.transfer.start_web_seeds(parts_.prober, *bytes, *facts, warn,
+                                     is_release ? warn_store : client::StoreSeed::OnFailure(),
+                                     std::chrono::steady_clock::now());
+    with_web_seeds_.insert(torrent.number());
+}
+
+void TorrentStarter::poll_web_seeds() {
+    const auto now = std::chrono::steady_clock::now();
+    deadline_.reset();
+    std::erase_if(with_web_seeds_, [&](TorrentNumber number) {
+        Torrent* const torrent = parts_.torrents.find(number);
+        if (torrent == nullptr) return true;
+        client::Transfer& transfer = torrent->transfer;
+        if (torrent->complete() || torrent->activity.paused) transfer.stop_web_seeds();
+        parts_.outcomes.guarded(*torrent,
+                                [&] { transfer.poll_web_seeds(now, torrent->activity.rate_down == 0); });
+        if (transfer.store() && transfer.store()->is_fetching())
+            deadline_ = now + std::chrono::milliseconds(50);
+        return !transfer.has_web_seeds();
+    });
 }
 
 void TorrentStarter::dial_resolved_peers() {

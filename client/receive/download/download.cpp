@@ -206,12 +206,12 @@ void Download::join_with_pieces(TimePoint now) {
         transfer_.start_check(
             content_.lacks_hashes() ? manifest::with_piece_hashes(bytes, content_.accepted_hashes()) : bytes,
             content_.manifest);
-    transfer_.start_web_seeds(web_seed_watch_, content_.source.manifest, content_.manifest,
-                              std::bind_front(&DownloadListener::on_web_seed_failed, &listener_), now);
     const auto warn = [this](const std::string& url, const std::string& why) {
         listener_.on_warning(fmt::format("no host has the release, and {} cannot supply it: {}", url, why));
     };
-    if (options_.uses_stores) transfer_.start_store(bytes, content_.manifest, warn, now);
+    transfer_.start_web_seeds(prober_, bytes, content_.manifest,
+                              std::bind_front(&DownloadListener::on_web_seed_failed, &listener_),
+                              options_.uses_stores ? warn : StoreSeed::OnFailure(), now);
     phase_ = Phase::kDownloading;
     restarts_timeout_ = true;
 }
@@ -325,7 +325,7 @@ void Download::dispatch(const Event& event, TimePoint now) {
     } else if (const auto* const rejected = std::get_if<PieceRejected>(&event)) {
         on_piece_rejected(*rejected, now);
     } else if (const auto* const web_seed = std::get_if<WebSeedFailed>(&event)) {
-        if (transfer_.web_seeds()) transfer_.web_seeds()->failed(web_seed->url, web_seed->why, now);
+        transfer_.web_seed_failed(*web_seed, now);
     }
 }
 
@@ -418,13 +418,11 @@ void Download::tick(TimePoint now) {
             return follow_claim(now);
         }
         if (!transfer_.is_joined() || phase_ == Phase::kStopping) return;
-        if (WebSeeds* const web_seeds = transfer_.web_seeds(); web_seeds && phase_ == Phase::kDownloading) {
-            for (const webseed::WebSeedWatch::Report& found : web_seed_watch_.take()) web_seeds->take(found);
-            web_seeds->tick(now, health_.without_progress(now) >= kStalledAfter);
-        }
-        if (StoreSeed* const store = transfer_.store(); store && phase_ == Phase::kDownloading) {
-            store->work(now);
-            if (store->is_receiving() && store->failure().empty()) restarts_timeout_ = true;
+        if (phase_ == Phase::kDownloading) {
+            transfer_.poll_web_seeds(now, health_.without_progress(now) >= kStalledAfter);
+            const StoreSeed* const store = transfer_.store();
+            if (store != nullptr && store->is_receiving() && store->failure().empty())
+                restarts_timeout_ = true;
         }
         if (transfer_.check()) poll_check(now);
         if (!transfer_.is_joined()) return;

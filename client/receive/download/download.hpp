@@ -131,7 +131,7 @@ class Download {
     LingerRule linger_{options_.goals};
     std::optional<ServedTorrent> served_;
     std::optional<TimePoint> first_retry_;  ///< of a read that has failed while it was seeding
-    webseed::WebSeedWatch web_seed_watch_{options_.web_seeds};
+    WebSeedProber prober_{options_.web_seeds};
     Transfer transfer_{destination_};
 };
 

@@ -1,4 +1,5 @@
 #include "client/webseed/web_seeds.hpp"
+#include "tests/client/swarm/fake_swarm.hpp"
 
 #include <gmock/gmock.h>
 
@@ -16,23 +17,29 @@ using State = webseed::Finding::State;
 constexpr const char* kUrl = "http://127.0.0.1:1/one.bin";
 
 /// The looks that it begins itself find nobody; what they would tell is told by the tests.
-class WebSeedsOfOneFile : public testing::Test {
+class WebSeedsOfOneFile : public testing::Test, public FakeSwarm {
   protected:
-    WebSeedsOfOneFile() { seeds_.begin({kUrl}, true, "de", WebSeeds::TimePoint()); }
-
-    void answers(State state = State::kGood) {
-        seeds_.take({1, kUrl, {state, "returned HTTP 503", "", kUrl}});
+    static manifest::Manifest one_file() {
+        manifest::Manifest manifest;
+        manifest.single_file = true;
+        manifest.web_seeds = {kUrl};
+        return manifest;
     }
+    void answers(State state = State::kGood) { seeds_.take(kUrl, {state, "returned HTTP 503", "", kUrl}); }
+    void add_web_seed(TorrentId, const std::string& url) override { done_.push_back("add " + url); }
+    void remove_web_seed(TorrentId, const std::string& url) override { done_.push_back("remove " + url); }
+    void remove_web_seeds(TorrentId) override { done_.emplace_back("hold"); }
 
     std::vector<std::string> done_;
-    webseed::WebSeedWatch watch_{webseed::Rules()};
+    WebSeedProber prober_;
     WebSeeds seeds_{
+        *this,
         1,
-        watch_,
-        {[this] { done_.emplace_back("hold"); },
-         [this](const std::string& url) { done_.emplace_back("add " + url); },
-         [this](const std::string& url) { done_.emplace_back("remove " + url); },
-         [this](const std::string&, const webseed::Finding& finding) { done_.push_back(finding.why); }}};
+        prober_,
+        one_file(),
+        "de",
+        [this](const std::string&, const webseed::Finding& finding) { done_.push_back(finding.why); },
+        WebSeeds::TimePoint()};
 };
 
 TEST_F(WebSeedsOfOneFile, IsAskedAnewWhenItIsWellAgain) {
