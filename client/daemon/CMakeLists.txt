@@ -40,7 +40,6 @@ add_library(shoal_swarm_engine STATIC
   torrents/legacy_upgrade.cpp
   torrents/peer_lookup.cpp
   torrents/place_index.cpp
-  torrents/promised_space.cpp
   torrents/removals.cpp
   torrents/session_settings.cpp
   torrents/session_state.cpp
@@ -61,5 +60,5 @@ add_library(shoal_swarm_engine STATIC
   torrents/torrent_views.cpp
   torrents/traffic.cpp)
 target_link_libraries(shoal_swarm_engine
-  PUBLIC shoal_client_fleet shoal_daemon shoal_session shoal_webseed shoal_receive shoal_manifest shoal_follow shoal_mirror
+  PUBLIC shoal_client_fleet shoal_daemon shoal_session shoal_webseed shoal_receive shoal_torrent shoal_manifest shoal_follow shoal_mirror
   PRIVATE shoal_metainfo shoal_warnings nlohmann_json::nlohmann_json)

@@ -143,6 +143,7 @@ shoal_unit_test(client_tests
     swarm/slow_reason_test.cpp
     swarm/steady_rate_test.cpp
     swarm/written_files_test.cpp
+    torrent/promised_space_test.cpp
     webseed/web_seed_files_test.cpp
     webseed/web_seeds_test.cpp)
 shoal_unit_test(command_logic_tests

@@ -18,14 +18,13 @@ struct EngineParts {
     client::WebSeedProber prober;
     TorrentTable torrents{};
     JoinQueue queue{torrents};
-    PromisedSpace space{};
     Traffic traffic{};
     StateHealth health{};
     Removals removals{store};
     SessionState session_state{store, health, clock};
     SessionSettings settings{swarm, session_state, local_time};
     TorrentViews views{torrents, traffic, store, swarm, clock};
-    TorrentOutcomes outcomes{queue, space, swarm, views};
+    TorrentOutcomes outcomes{queue, swarm, views};
     StateSaver saver{torrents, store, health, swarm, outcomes.guard(), clock};
     ContentPlaces places{torrents, store, saver, swarm};
     StagingPool staging{saver, queue};

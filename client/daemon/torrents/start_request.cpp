@@ -120,13 +120,11 @@ std::vector<std::string> StartRequest::resume(Torrent& torrent) {
 
 bool StartRequest::reserve_space(Torrent& torrent) {
     const bool grows = may_download(torrent) && torrent.record.is_staged();
-    if (!grows || parts_.space.has(torrent.number())) return true;
+    if (!grows || torrent.space) return true;
     const auto facts = facts_of(parts_.store, torrent);
     if (!facts) return true;
-    auto need = starter_.find_room(torrent, *facts, true);
-    if (!need) return false;
-    parts_.space.promise(torrent.number(), std::move(*need));
-    return true;
+    torrent.space = starter_.find_room(torrent, *facts, true);
+    return torrent.space != nullptr;
 }
 
 }  // namespace shoal::daemon

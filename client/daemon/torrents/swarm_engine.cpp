@@ -204,7 +204,8 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     }
     const bool was_complete = torrent.complete();
     torrent.activity = activity;
-    parts_.space.update(torrent);
+    if (torrent.space && activity.state == State::kDownloading)
+        torrent.space->shrink(activity.wanted - std::min(activity.wanted, activity.wanted_done));
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
         starter_.start_web_seeds(torrent);
@@ -240,7 +241,7 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceLayersReceived& receiv
 
 void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
     parts_.queue.over(torrent);
-    parts_.space.release(torrent.number());
+    torrent.space.reset();
     if (torrent.is_source()) parts_.swarm.request_activity();  // its publisher would wait for the next tick
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
     const bool delivered = torrent.record.done_at != 0 && !torrent.record.needs_delivery();
@@ -306,7 +307,7 @@ void SwarmEngine::on(Torrent& torrent, const client::ContentMoved& moved) {
     if (const auto* const delivery = std::get_if<Delivering>(&work)) {
         watched = delivery_.content_moved(torrent, *delivery);
     } else if (auto* const move = std::get_if<Relocating>(&work)) {
-        parts_.space.release(torrent.number());  // of the disk that it has left
+        torrent.space.reset();  // of the disk that it has left
         mover_.content_moved(torrent, *move, moved.folder);
     }
     if (!watched) parts_.places.watch(torrent);
@@ -347,7 +348,7 @@ void SwarmEngine::stop(TorrentNumber number) {
     torrent.activity.paused = true;
     torrent.activity.rate_down = torrent.activity.rate_up = 0;
     parts_.traffic.update(torrent);
-    parts_.space.release(number);
+    torrent.space.reset();
     if (torrent.transfer.is_joined()) parts_.swarm.pause(torrent.transfer.id());
     parts_.saver.touch_soon(torrent);
 }

@@ -18,6 +18,7 @@
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/state/state_store.hpp"
 #include "client/receive/transfer.hpp"
+#include "client/torrent/promised_space.hpp"
 #include "common/base/log.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
@@ -91,6 +92,7 @@ class Torrent {
     TorrentRecord record;
     client::Destination destination{record};
     client::Transfer transfer{destination};
+    std::shared_ptr<client::PromisedSpace::Promise> space;  ///< null unless it is downloading
     client::TorrentActivity activity;
     std::int64_t activity_at = 0;
     bool verify_after_delivery = false;  ///< the user asked for it while files were moving

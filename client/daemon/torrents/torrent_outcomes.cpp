@@ -4,10 +4,6 @@
 
 namespace shoal::daemon {
 
-TorrentOutcomes::TorrentOutcomes(JoinQueue& queue, PromisedSpace& space, client::Swarm& swarm,
-                                 const TorrentViews& views)
-    : queue_(queue), space_(space), swarm_(swarm), views_(views) {}
-
 void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::string& text,
                            std::uint64_t missing_space) {
     // A full disk fails many writes at once.
@@ -17,7 +13,7 @@ void TorrentOutcomes::fail(Torrent& torrent, TroubleReason reason, const std::st
     torrent.trouble_text = text;
     torrent.missing_space = missing_space;
     queue_.over(torrent);
-    space_.release(torrent.number());
+    torrent.space.reset();
     if (torrent.transfer.is_joined()) swarm_.pause(torrent.transfer.id());
     torrent.activity.paused = true;
     log::error("torrent stopped", {torrent.log_id(), torrent.log_name(), {"why", text}});

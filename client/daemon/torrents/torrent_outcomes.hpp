@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "client/daemon/torrents/join_queue.hpp"
-#include "client/daemon/torrents/promised_space.hpp"
 #include "client/daemon/torrents/torrent_views.hpp"
 
 namespace shoal::daemon {
@@ -20,7 +19,8 @@ struct TorrentNotice {
 /// Stops torrents that fail, and collects the notices of failed and completed torrents for the hooks.
 class TorrentOutcomes {
   public:
-    TorrentOutcomes(JoinQueue& queue, PromisedSpace& space, client::Swarm& swarm, const TorrentViews& views);
+    TorrentOutcomes(JoinQueue& queue, client::Swarm& swarm, const TorrentViews& views)
+        : queue_(queue), swarm_(swarm), views_(views) {}
 
     /// Stops the torrent with this error, unless it has one already.
     /// @param missing_space  see TorrentView
@@ -35,7 +35,6 @@ class TorrentOutcomes {
 
   private:
     JoinQueue& queue_;
-    PromisedSpace& space_;
     client::Swarm& swarm_;
     const TorrentViews& views_;
     std::vector<TorrentNotice> notices_;

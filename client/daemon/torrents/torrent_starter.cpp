@@ -42,6 +42,22 @@ bool starts_from_older(const Torrent& torrent, const manifest::Manifest& facts) 
            client::has_hard_links(facts, torrent.destination.content_path());
 }
 
+/// Returns the bytes that the wanted files of a staged torrent will still take, or somewhat more if that
+/// fits.
+std::uint64_t needed_space(const Torrent& torrent, const manifest::Manifest& facts, bool begun) {
+    const TorrentRecord& record = torrent.record;
+    if (!begun && record.file_choices.empty()) return facts.total_size;
+    if (torrent.destination.has_linked() && !record.have.empty()) {
+        // Most files of such a release are complete, and counting its pieces avoids a stat for each.
+        const auto missing =
+            static_cast<std::uint64_t>(std::count(record.have.begin(), record.have.end(), false));
+        const std::uint64_t at_most = std::min(facts.total_size, missing * facts.piece_size);
+        const auto free = client::FreeSpace::of(record.folder);
+        if (!free || at_most + client::kSpaceForNotes <= free->bytes()) return at_most;
+    }
+    return torrent.destination.missing_space(facts);
+}
+
 }  // namespace
 
 void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& facts) {
@@ -57,16 +73,26 @@ void TorrentStarter::take_facts(Torrent& torrent, const manifest::Manifest& fact
     torrent.record.name = facts.name;
 }
 
-std::optional<PromisedSpace::Need> TorrentStarter::find_room(Torrent& torrent,
-                                                             const manifest::Manifest& facts, bool begun) {
-    auto answer = parts_.space.ask(torrent, facts, begun);
-    const auto* const shortage = std::get_if<client::NoSpaceError>(&answer);
-    // What an earlier look found is past, whatever this one finds.
-    if (shortage != nullptr || torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
-    if (shortage == nullptr) return std::get<PromisedSpace::Need>(std::move(answer));
-    if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
-    parts_.outcomes.fail(torrent, TroubleReason::kDiskFull, shortage->what(), shortage->missing_bytes);
-    return std::nullopt;
+std::shared_ptr<client::PromisedSpace::Promise> TorrentStarter::find_room(Torrent& torrent,
+                                                                          const manifest::Manifest& facts,
+                                                                          bool begun) {
+    constexpr std::size_t kFewFiles = 16;
+    const TorrentRecord& record = torrent.record;
+    // A channel deletes older releases when its disk is full. A mere promise to others must not cause that.
+    client::PromisedSpace::Promise wanted{.bytes = needed_space(torrent, facts, begun),
+                                          .is_urgent = record.first};
+    if (torrent.files <= kFewFiles)
+        wanted.measure = [&torrent, facts] { return torrent.destination.missing_space(facts); };
+    if (torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
+    try {
+        return space_.reserve(std::move(wanted), record.folder, record.name,
+                              record.first ? "free some space" : "free some space, then 'shoal resume' it");
+    } catch (const client::NoSpaceError& shortage) {
+        torrent.clear_error();
+        if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
+        parts_.outcomes.fail(torrent, TroubleReason::kDiskFull, shortage.what(), shortage.missing_bytes);
+        return nullptr;
+    }
 }
 
 void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_bytes) {
@@ -133,7 +159,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
         else
             hosts.push_back(peer);
     }
-    std::optional<PromisedSpace::Need> need;
+    std::shared_ptr<client::PromisedSpace::Promise> need;
     manifest::Manifest facts;
     if (manifest_bytes.empty()) {
         if (record.magnet.empty())
@@ -188,7 +214,7 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     torrent.transfer.start_check(manifest_bytes, facts);
     await_check(torrent);
     if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
-    if (need) parts_.space.promise(record.number, std::move(*need));
+    torrent.space = std::move(need);
     torrent.joining = torrent.has_metadata && !spec.check;
     // Assigning nothing would keep the memory of each.
     std::vector<bool>().swap(record.have);
@@ -243,7 +269,7 @@ void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
 void TorrentStarter::end_run(Torrent& torrent) {
     jobs_.cancel(torrent.number());
     parts_.queue.over(torrent);
-    parts_.space.release(torrent.number());
+    torrent.space.reset();
     torrent.watch.reset();
     torrent.first_stamps.reset();
     parts_.torrents.leave(torrent);

@@ -22,9 +22,10 @@ class TorrentStarter {
     void join(Torrent& torrent) { join(torrent, parts_.store.manifest(torrent.number()).value_or("")); }
     /// The same, when the JoinQueue permits it.
     void join_in_turn(Torrent& torrent, const std::string& manifest_bytes);
-    /// Asks PromisedSpace. If the torrent does not fit, stops it and returns nothing.
-    std::optional<PromisedSpace::Need> find_room(Torrent& torrent, const manifest::Manifest& facts,
-                                                 bool begun);
+    /// Reserves what its wanted files will still take. If that does not fit, stops it and returns null.
+    /// @param begun  false: nothing of it is on the disk
+    std::shared_ptr<client::PromisedSpace::Promise> find_room(Torrent& torrent,
+                                                              const manifest::Manifest& facts, bool begun);
     /// Lets some waiting torrents join. Returns whether more could join at once.
     bool join_waiting();
     TorrentCopies& copies() { return copies_; }
@@ -80,6 +81,7 @@ class TorrentStarter {
 
     EngineParts& parts_;
     PeerLookup lookup_;
+    client::PromisedSpace space_;
     client::FileJobs jobs_;
     std::set<TorrentNumber> checking_;
     std::set<TorrentNumber> with_web_seeds_;  ///< so that thousands of others cost a tick nothing

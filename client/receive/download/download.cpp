@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "client/content/existing_content.hpp"
-#include "client/content/free_space.hpp"
 #include "client/metainfo/magnet.hpp"
 #include "client/receive/download/saved_download.hpp"
 #include "common/posix/lost_writes.hpp"
@@ -67,6 +66,7 @@ void Download::stop_with(const Error& error, TimePoint now) {
 
 void Download::finish() {
     phase_ = Phase::kOver;
+    space_.reset();
     try {
         transfer_.leave();
         claim_.release();
@@ -146,15 +146,11 @@ void Download::use_staging(TimePoint now) {
     begin_transfer(now);
 }
 
-void Download::require_space() const {
-    const auto free = FreeSpace::of(options_.target);
-    if (!free) return;
-    const std::uint64_t needed = destination_.missing_space(content_.manifest);
-    const bool others = needed <= free->bytes() && options_.promised_space;
-    const std::uint64_t promised = others ? options_.promised_space(free->bytes() - needed) : 0;
-    if (const auto shortage = free->shortage(content_.manifest.name, needed, promised,
-                                             "free some space, or " + options_.advice.other_directory))
-        throw Error(*shortage);
+void Download::require_space() {
+    const auto measure = [this] { return destination_.missing_space(content_.manifest); };
+    space_.reset();
+    space_ = options_.space->reserve({measure(), measure}, options_.target, content_.manifest.name,
+                                     "free some space, or " + options_.advice.other_directory);
 }
 
 void Download::begin_transfer(TimePoint now) {
@@ -251,6 +247,7 @@ void Download::add_to_swarm(TorrentSpec spec) {
 
 void Download::serve(TimePoint now) {
     phase_ = Phase::kSeeding;
+    space_.reset();
     transfer_.stop_web_seeds();
     linger_.begin(now, now - started_, !content_.manifest.trackers.empty() || !options_.trackers.empty());
     served_.emplace(swarm_, transfer_.id(),
@@ -446,6 +443,8 @@ TorrentStatus Download::read_status(TimePoint now) {
         health_.content_begins(now - claim_.inherited_stall());
         health_.count_from(status);
     }
+    if (space_ && status.state == TorrentStatus::State::kDownloading)
+        space_->shrink(status.bytes - std::min(status.bytes, status.bytes_have));
     if (status.pieces > 0) status.pieces = content_.wanted_pieces;
     health_.look(status, now);
     return status;

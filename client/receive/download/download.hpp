@@ -71,7 +71,7 @@ class Download {
     void follow_claim(TimePoint now);
     void use_staging(TimePoint now);
     void use_what_is_in_place(TimePoint now);
-    void require_space() const;
+    void require_space();
     /// Joins the swarm with what an earlier run or an older version has.
     void begin_transfer(TimePoint now);
     void join_with_pieces(TimePoint now);
@@ -124,6 +124,7 @@ class Download {
     bool writes_lost_ = false;       ///< the session may claim pieces that are not stored
     bool metadata_rejected_ = false;
     const bool staged_as_draft_ = content_.lacks_hashes();  ///< a draft names the staging directory
+    std::shared_ptr<PromisedSpace::Promise> space_;
     ResumedPieces resumed_;
 
     ReplacedFiles replaced_;

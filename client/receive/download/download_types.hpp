@@ -13,6 +13,7 @@
 #include "client/swarm/card_use.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/torrent_status.hpp"
+#include "client/torrent/promised_space.hpp"
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
 
@@ -43,6 +44,8 @@ struct DownloadOptions {
     bool uses_stores = false;
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
+    /// The downloads that have copies of these options share it.
+    std::shared_ptr<PromisedSpace> space = std::make_shared<PromisedSpace>();
     /// Bytes of the free space that other downloads will still take; may count generously while that is no
     /// more than `spare`. Null: there are no others.
     std::function<std::uint64_t(std::uint64_t spare)> promised_space;
