@@ -38,7 +38,6 @@ add_library(shoal_swarm_engine STATIC
   torrents/content_verifier.cpp
   torrents/join_queue.cpp
   torrents/legacy_upgrade.cpp
-  torrents/peer_lookup.cpp
   torrents/place_index.cpp
   torrents/removals.cpp
   torrents/session_settings.cpp

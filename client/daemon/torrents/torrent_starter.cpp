@@ -8,6 +8,7 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/metainfo/magnet.hpp"
+#include "client/metainfo/resolve.hpp"
 #include "client/receive/destination_check.hpp"
 #include "client/receive/staging/finish_move.hpp"
 #include "client/receive/staging/link_check.hpp"
@@ -26,6 +27,20 @@ bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
     const TorrentRecord& record = torrent.record;
     return client::all_set(spec.have) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
            !spec.check && !record.is_partial() && record.trackers.empty();
+}
+
+/// Resolves the peers that a magnet link names (BEP 9), which takes as long as the name server likes.
+std::vector<Endpoint> find_peers(const log::Field& torrent, const std::vector<std::string>& peers) {
+    std::vector<Endpoint> found;
+    for (const std::string& peer : peers) {
+        try {
+            found.append_range(client::resolve(peer));
+        } catch (const Error& unknown) {
+            log::warning("peer of a magnet link not found",
+                         {torrent, {"peer", peer}, {"why", unknown.what()}});
+        }
+    }
+    return found;
 }
 
 fs::path partial_release(const TorrentRecord& record) {
@@ -220,7 +235,9 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
     std::string().swap(record.staged_files);
-    lookup_.start(record.number, std::move(hosts));
+    if (!hosts.empty())
+        lookups_.emplace_back(record.number,
+                              std::async(std::launch::async, find_peers, torrent.log_id(), std::move(hosts)));
     torrent.activity_at = parts_.clock();
     torrent.fed_at = parts_.queue.last_tick();
     if (record.started) torrent.started_at = parts_.clock();
@@ -507,11 +524,14 @@ void TorrentStarter::poll_web_seeds() {
 }
 
 void TorrentStarter::dial_resolved_peers() {
-    for (const PeerLookup::Found& found : lookup_.take()) {
-        Torrent* const torrent = parts_.torrents.find(found.first);
-        if (torrent == nullptr || !torrent->transfer.is_joined()) continue;
-        parts_.outcomes.guarded(*torrent, [&] { parts_.swarm.dial(torrent->transfer.id(), found.second); });
-    }
+    std::erase_if(lookups_, [this](auto& lookup) {
+        if (lookup.second.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return false;
+        if (Torrent* const torrent = parts_.torrents.find(lookup.first);
+            torrent != nullptr && torrent->transfer.is_joined())
+            parts_.outcomes.guarded(*torrent,
+                                    [&] { parts_.swarm.dial(torrent->transfer.id(), lookup.second.get()); });
+        return true;
+    });
 }
 
 }  // namespace shoal::daemon

@@ -1,12 +1,12 @@
 #pragma once
 
+#include <future>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "client/content/file_jobs.hpp"
 #include "client/daemon/torrents/engine_parts.hpp"
-#include "client/daemon/torrents/peer_lookup.hpp"
 #include "client/daemon/torrents/torrent_copies.hpp"
 
 namespace shoal::daemon {
@@ -80,7 +80,7 @@ class TorrentStarter {
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 
     EngineParts& parts_;
-    PeerLookup lookup_;
+    std::vector<std::pair<TorrentNumber, std::future<std::vector<Endpoint>>>> lookups_;
     client::PromisedSpace space_;
     client::FileJobs jobs_;
     std::set<TorrentNumber> checking_;

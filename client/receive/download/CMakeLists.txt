@@ -6,7 +6,6 @@ add_library(shoal_download STATIC
   linger_rule.cpp
   progress_sum.cpp
   replaced_files.cpp
-  resumed_pieces.cpp
   saved_download.cpp
   tracker_health.cpp)
 target_link_libraries(shoal_download

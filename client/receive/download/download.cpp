@@ -9,7 +9,6 @@
 
 #include "client/content/existing_content.hpp"
 #include "client/metainfo/magnet.hpp"
-#include "client/receive/download/saved_download.hpp"
 #include "common/posix/lost_writes.hpp"
 #include "common/text/printable.hpp"
 #include "common/text/units.hpp"

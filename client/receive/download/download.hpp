@@ -9,7 +9,7 @@
 #include "client/receive/download/download_claim.hpp"
 #include "client/receive/download/download_health.hpp"
 #include "client/receive/download/replaced_files.hpp"
-#include "client/receive/download/resumed_pieces.hpp"
+#include "client/receive/download/saved_download.hpp"
 #include "client/receive/transfer.hpp"
 #include "client/torrent/served_torrent.hpp"
 #include "common/base/error.hpp"

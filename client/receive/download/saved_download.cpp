@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <string_view>
 #include <utility>
 
@@ -14,6 +13,20 @@
 
 namespace shoal::client {
 namespace {
+
+/// What an earlier run has left.
+struct SavedDownload {
+    std::vector<bool> have;
+    /// For a push, the SHA-1 that each piece of `have` had.
+    std::string hashes{};
+    /// The record describes all that is in the files, so nothing more is to be found there.
+    bool is_complete = false;
+    std::string swarm_state{};  ///< see ResumeDataReady; only if it is_complete
+    /// The stored pieces whose hashes the origin of a draft has not sent. They are part of `have` only if the
+    /// source seems to be the same.
+    std::uint32_t unknown_pieces = 0;
+    bool is_same_source = true;
+};
 
 /// Manifests with the same layout have each piece at the same place in the same files.
 std::string layout_of(const manifest::Manifest& manifest) {
@@ -56,23 +69,8 @@ bool describes(const ResumeRecord& record, const Destination& destination, const
             record.hashes.size() == manifest.piece_count * manifest::kPlaceholderHash.size());
 }
 
-}  // namespace
-
-void save_download(Destination& destination, const DownloadContent& content, const StagedFiles& files,
-                   const ResumeDataReady& data, bool stopped) {
-    const manifest::Manifest& manifest = content.manifest;
-    ResumeRecord record = files.record(data.have, stopped);
-    record.swarm_state = data.swarm_state;
-    if (content.pushed) {
-        record.layout = layout_of(manifest);
-        record.source = source_digest(*content.pushed);
-        record.hashes = content.lacks_hashes() ? content.accepted_hashes()
-                                               : manifest::v1_hashes_of(content.source.manifest);
-        if (!content.late_hashes) record.info_hash = manifest.info_hash();
-    }
-    destination.staging().save_resume(encode_resume_record(record));
-}
-
+/// Deletes what does not belong to the staged content, and lets `transfer` resume the rest. Returns nothing
+/// if no record applies to that.
 std::optional<SavedDownload> load_download(Destination& destination, const DownloadContent& content,
                                            Transfer& transfer) {
     const manifest::Manifest& manifest = content.manifest;
@@ -105,6 +103,62 @@ std::optional<SavedDownload> load_download(Destination& destination, const Downl
                         saved.have == record->have && !destination.reads_in_place();
     if (saved.is_complete) saved.swarm_state = std::move(record->swarm_state);
     return saved;
+}
+
+/// Returns whether more than an eighth of the wanted bytes are staged, but useless without the real hashes.
+bool is_worth_awaiting_hashes(const Destination& destination, const manifest::Manifest& manifest,
+                              const std::optional<SavedDownload>& saved) {
+    constexpr std::uint64_t kShares = 8;
+    if (saved && saved->is_same_source) return false;
+    const manifest::Manifest wanted = destination.wanted(manifest);
+    const std::uint64_t undecided =
+        saved ? std::uint64_t{saved->unknown_pieces} * manifest.piece_size
+              : wanted.total_size - missing_space(wanted, destination.content_path());
+    return undecided > wanted.total_size / kShares;
+}
+
+}  // namespace
+
+void save_download(Destination& destination, const DownloadContent& content, const StagedFiles& files,
+                   const ResumeDataReady& data, bool stopped) {
+    const manifest::Manifest& manifest = content.manifest;
+    ResumeRecord record = files.record(data.have, stopped);
+    record.swarm_state = data.swarm_state;
+    if (content.pushed) {
+        record.layout = layout_of(manifest);
+        record.source = source_digest(*content.pushed);
+        record.hashes = content.lacks_hashes() ? content.accepted_hashes()
+                                               : manifest::v1_hashes_of(content.source.manifest);
+        if (!content.late_hashes) record.info_hash = manifest.info_hash();
+    }
+    destination.staging().save_resume(encode_resume_record(record));
+}
+
+std::optional<ResumedPieces> find_resumed_pieces(DownloadClaim& claim, Transfer& transfer) {
+    Destination& destination = claim.destination();
+    const DownloadContent& content = claim.content();
+    const bool begun = is_there(destination.content_path());
+    const bool has_data = begun || !destination.record().reuse.empty() || destination.reads_in_place();
+    // The torrent of a magnet link cannot be given pieces.
+    if (has_data || !transfer.is_joined()) transfer.leave();
+    std::optional<SavedDownload> saved = begun ? load_download(destination, content, transfer) : std::nullopt;
+    ResumedPieces resumed{saved ? saved->have : std::vector<bool>(content.manifest.piece_count)};
+    if (content.lacks_hashes()) {
+        if (begun && is_worth_awaiting_hashes(destination, content.manifest, saved)) return std::nullopt;
+        for (std::size_t piece = 0; saved && piece < saved->have.size(); ++piece)
+            if (saved->have[piece])
+                content.late_hashes->accept(piece, manifest::piece_hash(saved->hashes, piece));
+        resumed.needs_hashes = saved && saved->is_same_source && saved->unknown_pieces > 0;
+        resumed.have = either(std::move(resumed.have), destination.pieces_in_place());
+    } else if (saved && saved->is_complete) {
+        resumed.swarm_state = std::move(saved->swarm_state);
+    } else if (has_data) {
+        OlderVersion older;
+        if (saved) older.pieces = saved->have;
+        resumed.have = transfer.start_from(destination.reuse_job(content.source.manifest, content.manifest,
+                                                                 std::move(older))(claim.checking()));
+    }
+    return resumed;
 }
 
 }  // namespace shoal::client
