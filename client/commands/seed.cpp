@@ -27,7 +27,8 @@ Seed verify_seed(const SeedOptions& options, Job& job) {
     if (const std::string remark = manifest::remark_on(manifest); !remark.empty())
         job.report.warning(job.facts, remark);
     const std::filesystem::path content = manifest::find_content(manifest, options.content);
-    if (!is_there(content)) throw file_error(content.string(), ENOENT);
+    Seed seed(source.manifest, manifest,
+              content);  // before the hashing, so that a write during it is noticed
     manifest::PieceLayers layers;
     const std::string differs =
         difference(source.manifest, manifest, content, manifest::Match::kBytes, job.on_hashed(), &layers);
@@ -35,9 +36,9 @@ Seed verify_seed(const SeedOptions& options, Job& job) {
         throw Error(ExitCode::kMismatch, content.string(), "does not match the torrent: " + differs,
                     "'torrentgen verify' lists every difference");
     }
-    if (layers.empty()) return {source.manifest, manifest, content};
     // Peers ask for the layers that the manifest lacks, and a seed that has none could not answer.
-    return {manifest::add_piece_layers(source.manifest, layers, source.label), manifest, content};
+    if (!layers.empty()) seed.manifest = manifest::add_piece_layers(source.manifest, layers, source.label);
+    return seed;
 }
 
 void run_seed(const SeedOptions& options) {

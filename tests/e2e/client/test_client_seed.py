@@ -30,6 +30,17 @@ class Seed(ClientTest):
         self.assertIn("b.bin", done.stderr)
         self.assertNotIn("a.bin", done.stderr)
 
+    def test_a_write_behind_the_hashing_is_noticed(self):
+        large = self.folder / "large.bin"
+        with open(large, "wb") as file:
+            file.writelines([b"x" * MIB] * 512)  # holes would be hashed before the first event
+        process = self.start("seed", self.make_torrent(large, name="large.torrent"), large, "--json",
+                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
+        process.wait_for(r'"event":"checking"')
+        with open(large, "r+b") as file:
+            file.write(b"damage")
+        self.assertEqual(process.wait(), 6, process.output())
+
     def test_content_that_is_missing_or_short_is_named(self):
         os.truncate(self.content / "a.bin", 1)
         done = self.run_seed(self.torrent, self.content)
