@@ -82,10 +82,6 @@ void Download::interrupt(TimePoint now) {
               now);
 }
 
-std::uint64_t Download::missing_space() const {
-    return growing() ? destination_.missing_space(content_.manifest) : 0;
-}
-
 std::optional<TorrentStatus> Download::status(TimePoint now) {
     std::optional<TorrentStatus> found;
     if (phase_ == Phase::kDownloading && transfer_.is_joined())

@@ -44,8 +44,6 @@ class Download {
     }
     /// Once it is over(): why it failed, or nothing.
     [[nodiscard]] const std::optional<Error>& error() const { return error_; }
-    /// Bytes of the free space that it will still take.
-    [[nodiscard]] std::uint64_t missing_space() const;
     /// How it stands now, whenever its next on_progress is due; nothing unless content is being fetched.
     [[nodiscard]] std::optional<TorrentStatus> status(TimePoint now);
 

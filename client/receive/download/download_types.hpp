@@ -3,7 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
-#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,9 +46,6 @@ struct DownloadOptions {
     bool believe_verified = false;
     /// The downloads that have copies of these options share it.
     std::shared_ptr<PromisedSpace> space = std::make_shared<PromisedSpace>();
-    /// Bytes of the free space that other downloads will still take; may count generously while that is no
-    /// more than `spare`. Null: there are no others.
-    std::function<std::uint64_t(std::uint64_t spare)> promised_space;
 };
 
 struct DownloadProgress {

@@ -9,7 +9,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include "client/content/free_space.hpp"
 #include "client/hooks/hook_facts.hpp"
 #include "client/hooks/hook_runner.hpp"
 #include "client/receive/download/download.hpp"
@@ -61,9 +60,6 @@ class Get : public DownloadListener {
     /// In its place, or never to be: what comes now is seeding.
     [[nodiscard]] bool downloaded() const { return done_ || download_->over(); }
     [[nodiscard]] const std::string& name() const { return content_.name; }
-    [[nodiscard]] std::uint64_t bytes() const { return content_.bytes; }
-    /// Of the free space that it will still take.
-    [[nodiscard]] std::uint64_t missing_space() const { return download_->missing_space(); }
     [[nodiscard]] const std::optional<Error>& error() const { return error_; }
 
     void on_metadata(const ContentFacts& content) override {
@@ -140,9 +136,7 @@ class GetQueue {
   public:
     GetQueue(GetQueueOptions options, Swarm& swarm, GetListener& report, const StopSignal& stop)
         : options_(std::move(options)), swarm_(swarm), report_(report), stop_(stop) {
-        if (torrents_.size() == 1) return;
-        options_.download.believe_verified = true;
-        options_.download.promised_space = [this](std::uint64_t spare) { return promised_space(spare); };
+        if (torrents_.size() != 1) options_.download.believe_verified = true;
     }
 
     std::vector<Error> run() {
@@ -209,19 +203,6 @@ class GetQueue {
                     fmt::format("has the same content name, {}, as {}", manifest.name, first->second),
                     "download it separately, and " + options_.download.advice.other_directory);
     }
-    /// As DownloadOptions has it.
-    [[nodiscard]] std::uint64_t promised_space(std::uint64_t spare) const {
-        const auto sum = [this](auto bytes_of) {
-            std::uint64_t bytes = kSpaceForNotes;  // of the one that asks
-            for (const auto& get : gets_)
-                if (!get->downloaded()) bytes += bytes_of(*get) + kSpaceForNotes;
-            return bytes;
-        };
-        const std::uint64_t most = sum([](const Get& get) { return get.bytes(); });
-        // Only where it matters are the files looked at.
-        return most <= spare ? most : sum([](const Get& get) { return get.missing_space(); });
-    }
-
     GetQueueOptions options_;
     const std::vector<std::string>& torrents_ = options_.torrents;
     Swarm& swarm_;
