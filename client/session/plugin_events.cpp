@@ -22,7 +22,7 @@ void check_reported_piece(disk::Disk& disk, const std::shared_ptr<DamageLog>& lo
         return;
     const lt::piece_index_t piece = to_libtorrent(report.piece);
     if (!report.torrent.have_piece(piece)) return;
-    const auto checksums = log->checksums(info->info_hashes());
+    const auto checksums = log->checksums(info->info_hashes()).all;
     disk.check_piece(report.torrent, piece,
                      checksums ? checksums->of(report.piece) : info->hash_for_piece(piece).to_string(),
                      [log, report](const std::string& path) {

@@ -109,6 +109,11 @@ std::unique_ptr<StripeSessions> Sessions::start_stripe_sessions() {
     if (count < 2) return nullptr;
     StripeContext context;
     context.usual_connections = network_.connections;
+    context.share_checksums = [log = news_.damage](const lt::info_hash_t& whole,
+                                                   const lt::info_hash_t& stripe, int index, int stripes) {
+        if (const auto checksums = log->checksums(whole).all)
+            log->use_checksums(stripe, checksums, index, stripes);
+    };
     context.certify = [profile = profile_](const lt::torrent_handle& torrent, const lt::torrent_info& info) {
         show_certificate(torrent, info, profile);
     };

@@ -37,8 +37,8 @@ class LateHashes {
     std::set<std::pair<std::size_t, std::string>> accepted_ SHOAL_GUARDED_BY(mutex_);
 };
 
-/// This key of an info dictionary marks content that is read while it arrives. It gets no stripes, which
-/// would ignore Swarm::prefer_pieces.
+/// This key of an info dictionary marks content that is read while it arrives. Its stripes follow
+/// Swarm::prefer_pieces.
 inline constexpr const char* kStreamedKey = "shoal streamed";
 
 enum class Buffered { kCopied, kNotYet, kUseFiles };

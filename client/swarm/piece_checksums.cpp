@@ -15,11 +15,12 @@ void PieceChecksums::expect(std::size_t piece, std::string_view checksum) {
 }
 
 bool PieceChecksums::accept(std::size_t piece, std::string_view sha1) {
-    const std::string known = of(piece);
     const Lock lock(mutex_);
-    // The checksum may be what was damaged, so it applies only once.
-    const auto expected = expected_.extract(piece);
-    if (!sha1.starts_with(known.empty() && expected ? expected.mapped() : known)) return false;
+    const std::string known = recorded(piece);
+    const auto expected = expected_.find(piece);
+    if (!sha1.starts_with(known.empty() && expected != expected_.end() ? expected->second : known))
+        return false;
+    expected_.erase(piece);
     recorded_.replace(piece * kSize, kSize, sha1.substr(0, kSize));
     return true;
 }
@@ -29,8 +30,17 @@ void PieceChecksums::forget(std::size_t piece) {
     recorded_.replace(piece * kSize, kSize, kSize, '\0');
 }
 
+void PieceChecksums::forget_expected(std::size_t piece) {
+    const Lock lock(mutex_);
+    expected_.erase(piece);
+}
+
 std::string PieceChecksums::of(std::size_t piece) const {
     const Lock lock(mutex_);
+    return recorded(piece);
+}
+
+std::string PieceChecksums::recorded(std::size_t piece) const {
     const std::string checksum = piece < pieces_ ? recorded_.substr(piece * kSize, kSize) : "";
     return checksum.find_first_not_of('\0') == std::string::npos ? "" : checksum;
 }

@@ -19,11 +19,14 @@ class PieceChecksums {
     /// @param recorded  of an earlier all(); it is ignored if it has another length
     explicit PieceChecksums(std::size_t pieces, std::string recorded = {});
 
-    /// A peer is about to send the piece.
+    /// A peer is about to send the piece. This applies to every copy of it, because a torrent and its stripe
+    /// can receive the same damaged one.
     void expect(std::size_t piece, std::string_view checksum);
     /// Returns whether the piece is as recorded, or else as expected. If so, it records the checksum.
     bool accept(std::size_t piece, std::string_view sha1);
     void forget(std::size_t piece);
+    /// The checksum may be what was damaged.
+    void forget_expected(std::size_t piece);
 
     /// Empty if none is recorded.
     [[nodiscard]] std::string of(std::size_t piece) const;
@@ -31,6 +34,8 @@ class PieceChecksums {
     [[nodiscard]] std::string all() const;
 
   private:
+    [[nodiscard]] std::string recorded(std::size_t piece) const SHOAL_REQUIRES(mutex_);
+
     const std::size_t pieces_;
     mutable Mutex mutex_;
     std::string recorded_ SHOAL_GUARDED_BY(mutex_);

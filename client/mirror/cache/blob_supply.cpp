@@ -6,6 +6,12 @@
 #include "common/base/log.hpp"
 
 namespace shoal::mirror {
+namespace {
+
+/// A strict order would leave hosts nothing to exchange, so they prefer this many pieces alike.
+constexpr std::uint32_t kWindow = 32;
+
+}  // namespace
 
 BlobSupply::BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
                        const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now)
@@ -83,12 +89,13 @@ bool BlobSupply::use_second_lease(TimePoint now) {
 }
 
 void BlobSupply::prefer_next_pieces() {
-    // A strict order would leave hosts nothing to exchange. The window starts small for an early first byte.
-    constexpr std::uint32_t kWindow = 32;
+    const std::optional<std::uint32_t> requested = file_->next_requested();
     // A new blob arrives in order anyway, and its holder would have to reject requests for the same pieces.
-    if (preferred_ > 0 && facts_.lease != LeaseAnswer::kNone) return;
-    const std::uint32_t next = file_->next_requested().value_or(file_->first_missing());
+    // That is no longer so for a host that has fallen behind.
+    if (preferred_ > 0 && facts_.lease != LeaseAnswer::kNone && !(requested && is_behind_)) return;
+    const std::uint32_t next = requested.value_or(file_->first_missing());
     if (next < std::exchange(preferred_from_, next)) preferred_ = 0;
+    // The window starts small for an early first byte.
     const std::uint32_t end = std::min(remote_.id.pieces(), next + std::min(kWindow, 2 + 2 * next));
     context_.swarm.prefer_pieces(transfer_.id(), std::max(next, std::exchange(preferred_, end)), end);
 }
@@ -109,6 +116,9 @@ void BlobSupply::update_facts(TimePoint now) {
     const std::vector<int> holders = context_.swarm.availability(transfer_.id());
     const std::uint32_t next = file_->first_missing();
     facts_.peer_has_next = next < holders.size() && holders[next] > 0;
+    const auto offered =
+        static_cast<std::uint64_t>(std::ranges::count_if(holders, [](int count) { return count > 0; }));
+    is_behind_ = offered > status.bytes_have / remote_.id.piece_size() + kWindow;
     const LeaseAnswer before = std::exchange(facts_.lease, context_.leases.answer(lease_));
     if (facts_.lease == LeaseAnswer::kGranted && before != facts_.lease) last_progress_ = now;
 }

@@ -49,6 +49,7 @@ class BlobSupply {
     bool announced_ = false;
     std::stop_source fetching_{std::nostopstate};
     bool checked_ = false;
+    bool is_behind_ = false;  ///< peers have many pieces that this host lacks
     std::uint32_t preferred_from_ = 0;
     std::uint32_t preferred_ = 0;
     std::uint64_t received_ = 0;

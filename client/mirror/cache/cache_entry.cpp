@@ -133,11 +133,13 @@ void CacheEntry::handle(const client::Event& event) {
         if (failure->damaged_piece && is_complete()) return recheck();
         throw Error(ExitCode::kFileSystem, directory_.path.native(), failure->why);
     }
-    if (const auto* const rejected = std::get_if<client::PieceRejected>(&event))
+    if (const auto* const rejected = std::get_if<client::PieceRejected>(&event)) {
+        if (rejected->senders.empty()) checksums_->forget_expected(rejected->piece);  // it is the upstream's
         for (const client::PieceRejected::Sender& sender : rejected->senders)
             log::warning("damaged piece", {{"digest", directory_.id.digest},
                                            {"piece", std::to_string(rejected->piece)},
                                            {"from", sender.peer.to_string()}});
+    }
     if (supply_) supply_->handle(event);
 }
 

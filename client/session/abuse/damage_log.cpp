@@ -35,18 +35,19 @@ std::optional<DamagedPiece> DamageLog::take_report(std::chrono::steady_clock::ti
 }
 
 void DamageLog::use_checksums(const libtorrent::info_hash_t& torrent,
-                              const std::shared_ptr<PieceChecksums>& checksums) {
+                              const std::shared_ptr<PieceChecksums>& checksums, int first, int step) {
     constexpr std::size_t kCleanEvery = 256;
     const Lock lock(mutex_);
-    checksums_[torrent] = checksums;
+    checksums_[torrent] = {checksums, first, step};
     if (checksums_.size() % kCleanEvery == 0)
-        std::erase_if(checksums_, [](const auto& one) { return one.second.expired(); });
+        std::erase_if(checksums_, [](const auto& one) { return one.second.all.expired(); });
 }
 
-std::shared_ptr<PieceChecksums> DamageLog::checksums(const libtorrent::info_hash_t& torrent) {
+TorrentChecksums DamageLog::checksums(const libtorrent::info_hash_t& torrent) {
     const Lock lock(mutex_);
     const auto found = checksums_.find(torrent);
-    return found == checksums_.end() ? nullptr : found->second.lock();
+    if (found == checksums_.end()) return {};
+    return {found->second.all.lock(), found->second.first, found->second.step};
 }
 
 }  // namespace shoal::client

@@ -50,17 +50,17 @@ class DamageWatch::Peer : public lt::peer_plugin {
         const auto piece = read_big_endian<std::uint32_t>(bytes);
         if (bytes.size() == sizeof piece)
             watch_->log_->add_report({watch_->torrent_, piece});
-        else if (checksums_)
-            checksums_->expect(piece, bytes.substr(sizeof piece));
+        else if (checksums_.all)
+            checksums_.all->expect(checksums_.index_of(piece), bytes.substr(sizeof piece));
         return true;
     }
 
     bool on_request(const lt::peer_request& block) override {
-        if (!checksums_) return false;
+        if (!checksums_.all) return false;
         // A start that does not increase begins another attempt at the piece.
         const lt::peer_request last = std::exchange(last_request_, block);
         if (last.piece == block.piece && last.start < block.start) return false;
-        const std::string checksum = checksums_->of(from_libtorrent(block.piece));
+        const std::string checksum = checksums_.all->of(checksums_.index_of(from_libtorrent(block.piece)));
         if (!checksum.empty()) send_check(from_libtorrent(block.piece), checksum);
         return false;
     }
@@ -105,7 +105,7 @@ class DamageWatch::Peer : public lt::peer_plugin {
 
     lt::peer_connection_handle connection_;
     std::shared_ptr<DamageWatch> watch_;
-    std::shared_ptr<PieceChecksums> checksums_;  ///< may be null
+    TorrentChecksums checksums_;
     lt::tcp::endpoint endpoint_;
     lt::peer_request last_request_{lt::piece_index_t(-1), 0, 0};
     std::uint8_t message_id_ = 0;

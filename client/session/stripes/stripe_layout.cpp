@@ -22,7 +22,6 @@ int max_stripes(const lt::torrent_info& whole) {
     constexpr int kMinPieces = 8;
     constexpr std::int64_t kMinBytes = 4 << 20;
     if (whole.info_hashes().has_v2()) return 1;  // its hashes belong to files, which a stripe does not keep
-    if (is_streamed(whole)) return 1;
     const std::int64_t count =
         std::min<std::int64_t>(whole.num_pieces() / kMinPieces, whole.total_size() / kMinBytes);
     return static_cast<int>(std::clamp<std::int64_t>(count, 1, kMaxNetworkThreads));
@@ -43,6 +42,7 @@ std::shared_ptr<lt::torrent_info> stripe_manifest(const lt::torrent_info& whole,
     info["piece length"] = whole.piece_length();
     info["pieces"] = std::move(hashes);
     if (whole.priv()) info["private"] = 1;
+    if (is_streamed(whole)) info[kStreamedKey] = "";
     if (!whole.ssl_cert().empty()) info["ssl-cert"] = std::string(whole.ssl_cert());
     std::string bytes;
     lt::bencode(std::back_inserter(bytes), manifest);

@@ -13,8 +13,8 @@ namespace shoal::client {
 /// Returns the most stripes that the torrent may be divided into; 1 for a torrent that stays whole.
 int max_stripes(const lt::torrent_info& whole);
 
-/// Returns the manifest of a stripe. Every host derives the same one. It is private if the whole torrent is,
-/// and accepts the same certificates.
+/// Returns the manifest of a stripe. Every host derives the same one. It is private and streamed if the
+/// whole torrent is, and accepts the same certificates.
 std::shared_ptr<lt::torrent_info> stripe_manifest(const lt::torrent_info& whole, const disk::Stripe& stripe);
 
 /// Tells a torrent, or one of its stripes, that a piece is in the files. It is neither written nor hashed

@@ -13,6 +13,7 @@
 #include "client/session/internals/dial_now.hpp"
 #include "client/session/internals/payload_totals.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
+#include "client/session/wire/streamed.hpp"
 #include "client/session/wire/wire.hpp"
 
 namespace shoal::client {
@@ -39,6 +40,8 @@ class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_f
             if (content_->verified(stripe_.to_whole(piece))) params.have_pieces.set_bit(piece);
         params.extensions.emplace_back([self = shared_from_this()](const auto&, auto) { return self; });
         disk.expect_stripe(manifest->info_hashes().v1, content_, stripe_);
+        context_->share_checksums(content_->info().info_hashes(), manifest->info_hashes(), stripe_.index,
+                                  stripe_.count);
         lt::error_code error;
         torrent_ = session.add_torrent(std::move(params), error);
         if (error) return content_->fail();
@@ -54,6 +57,9 @@ class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_f
     void adopt(lt::piece_index_t piece) const {
         if (ready_) adopt_piece(torrent_, *content_, stripe_, piece);
     }
+    void set_priority(lt::piece_index_t piece, lt::download_priority_t priority) const {
+        torrent_.piece_priority(piece, priority);
+    }
     void adopt_all() const {
         if (ready_) adopt_all_pieces(torrent_, *content_, stripe_);
     }
@@ -65,8 +71,9 @@ class StripeSet::Plugin : public lt::torrent_plugin, public std::enable_shared_f
         report([torrent = torrent_, index = stripe_.index, state](StripeSet& set) {
             Stripe& stripe = set.stripes_[static_cast<std::size_t>(index)];
             stripe.complete = state != lt::torrent_status::downloading;
-            if (std::exchange(stripe.torrent, torrent) != torrent && ++set.ready_ == set.count())
-                set.changed_();
+            if (std::exchange(stripe.torrent, torrent) == torrent || ++set.ready_ < set.count()) return;
+            set.update_priorities();
+            set.changed_();
         });
     }
     void on_piece_pass(lt::piece_index_t piece) override {
@@ -164,6 +171,8 @@ void StripeSet::start(std::shared_ptr<StripeTotals> totals) {
 }
 
 void StripeSet::add_stripes(const std::shared_ptr<StripeTotals>& totals) {
+    if (is_streamed(content_->info()))
+        priorities_.assign(static_cast<std::size_t>(content_->info().num_pieces()), lt::default_priority);
     lt::add_torrent_params params;
     params.save_path = "/";  // the disk uses the storage of the whole torrent instead
     params.flags = lt::torrent_flags::apply_ip_filter | lt::torrent_flags::duplicate_is_error |
@@ -223,10 +232,26 @@ void StripeSet::verified(lt::piece_index_t piece) {
     const lt::piece_index_t in_stripe(static_cast<int>(piece) / count());
     context_->session_of(index).post([plugin = stripes_[static_cast<std::size_t>(index)].plugin, in_stripe](
                                          auto&, auto&) { plugin->adopt(in_stripe); });
+    update_priorities();
 }
 
-void StripeSet::tick() const {
+void StripeSet::update_priorities() {
+    if (priorities_.empty() || !ready()) return;
+    const auto before = std::exchange(priorities_, whole_.get_piece_priorities());
+    for (std::size_t piece = 0; piece < std::min(before.size(), priorities_.size()); ++piece) {
+        if (priorities_[piece] == before[piece]) continue;
+        const std::size_t index = piece % stripes_.size();
+        const lt::piece_index_t in_stripe(static_cast<int>(piece / stripes_.size()));
+        context_->session_of(static_cast<int>(index))
+            .post([plugin = stripes_[index].plugin, in_stripe, priority = priorities_[piece]](auto&, auto&) {
+                plugin->set_priority(in_stripe, priority);
+            });
+    }
+}
+
+void StripeSet::tick() {
     if (!content_) return;
+    update_priorities();
     adopt_all_pieces(whole_, *content_, {});
     for (int index = 0; const Stripe& stripe : stripes_)
         context_->session_of(index++).post([plugin = stripe.plugin](auto&, auto&) { plugin->adopt_all(); });

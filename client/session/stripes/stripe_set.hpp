@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <libtorrent/download_priority.hpp>
 #include <libtorrent/socket.hpp>
 #include <libtorrent/torrent_handle.hpp>
 #include <map>
@@ -23,6 +24,9 @@ struct StripeContext {
     std::int64_t host = 0;
     /// The connection limit that a torrent has unless the user chose one.
     int usual_connections = 0;
+    /// Lets a new stripe exchange the PieceChecksums of its torrent, if that has any. For any thread.
+    std::function<void(const lt::info_hash_t& whole, const lt::info_hash_t& stripe, int index, int count)>
+        share_checksums;
     /// Gives a new stripe this host's certificate if it needs one. For any thread.
     std::function<void(const lt::torrent_handle&, const lt::torrent_info&)> certify;
 
@@ -76,7 +80,7 @@ class StripeSet : public std::enable_shared_from_this<StripeSet> {
     /// The whole torrent has verified a piece.
     void verified(lt::piece_index_t piece);
     /// Call this once a second.
-    void tick() const;
+    void tick();
 
   private:
     class Plugin;
@@ -88,6 +92,8 @@ class StripeSet : public std::enable_shared_from_this<StripeSet> {
 
     void add_stripes(const std::shared_ptr<StripeTotals>& totals);
     void count_connection(int stripe, const StripeHost& host, int change);
+    /// Passes on what Swarm::prefer_pieces() has changed in a streamed torrent.
+    void update_priorities();
 
     const std::shared_ptr<const StripeContext> context_;
     const lt::torrent_handle whole_;
@@ -95,6 +101,7 @@ class StripeSet : public std::enable_shared_from_this<StripeSet> {
     std::shared_ptr<disk::SharedContent> content_;
     std::vector<Stripe> stripes_;
     std::map<StripeHost, std::vector<int>> connections_;  ///< how many each stripe has
+    std::vector<lt::download_priority_t> priorities_;     ///< in the stripes; empty unless they are streamed
     int ready_ = 0;
     bool refused_ = false;
 };

@@ -16,6 +16,7 @@
 #include "client/session/paths/fast_paths.hpp"
 #include "client/session/stripes/stripe_layout.hpp"
 #include "client/session/wire/connection.hpp"
+#include "client/session/wire/streamed.hpp"
 #include "client/session/wire/wire.hpp"
 #include "common/base/log.hpp"
 
@@ -160,7 +161,7 @@ void StripedTorrent::update() {
     });
     if (peers_.empty()) return;
     const lt::torrent_status status = torrent_.status({});
-    if (!set_ && !failed_ && may_run(status)) start(status.is_seeding);
+    if (!set_ && !failed_ && may_run(status)) start(status);
     for (const auto& peer : peers_) peer->suspend_imports(set_ != nullptr);
     if (!set_ || !set_->ready()) return;
     for (const auto& peer : peers_) negotiate(*peer, status.is_seeding);
@@ -171,15 +172,20 @@ bool StripedTorrent::may_run(const lt::torrent_status& status) const {
     if (status.state == lt::torrent_status::seeding) return true;
     if (status.state != lt::torrent_status::downloading || (status.flags & lt::torrent_flags::upload_mode))
         return false;
+    if (is_streamed(*torrent_.torrent_file())) return true;
     // A stripe would ignore the user's choice and order of files.
     const auto priorities = torrent_.get_piece_priorities();
     return std::all_of(priorities.begin(), priorities.end(),
                        [](auto priority) { return priority == lt::default_priority; });
 }
 
-void StripedTorrent::start(bool complete) {
-    const int most = max_stripes(*torrent_.torrent_file());
-    int count = complete ? std::min(most, static_cast<int>(context_->sessions.size())) : 1;
+void StripedTorrent::start(const lt::torrent_status& status) {
+    const auto info = torrent_.torrent_file();
+    const int most = max_stripes(*info);
+    // Only the host whose pieces come from outside the swarm chooses the count, so that all have the same.
+    const bool is_source = status.num_pieces > 0 && status.total_payload_download == 0 && is_streamed(*info);
+    int count =
+        status.is_seeding || is_source ? std::min(most, static_cast<int>(context_->sessions.size())) : 1;
     for (const auto& peer : peers_)
         if (peer->offer && std::ssize(peer->offer->ports) <= most)
             count = static_cast<int>(peer->offer->ports.size());
@@ -189,7 +195,7 @@ void StripedTorrent::start(bool complete) {
     last_used_ = Clock::now();
     started_(*this);
     log::debug("dividing a torrent between network threads",
-               {{"torrent", torrent_.torrent_file()->name()}, {"stripes", std::to_string(count)}});
+               {{"torrent", info->name()}, {"stripes", std::to_string(count)}});
 }
 
 void StripedTorrent::negotiate(Peer& peer, bool complete) {

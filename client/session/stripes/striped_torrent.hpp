@@ -13,9 +13,9 @@ namespace shoal::client {
 /// Decides when a torrent of the main session runs stripes, and with which peers. Belongs to that session's
 /// network thread.
 ///
-/// A seed starts stripes when a peer that supports them connects, and a leecher starts as many as a peer
-/// offers. The ordinary connection transfers until all stripes have connected to the peer, and is closed
-/// then. So a peer whose additional ports are blocked loses no time.
+/// A seed, or the source of a streamed torrent, starts stripes when a peer that supports them connects. A
+/// leecher starts as many as a peer offers. The ordinary connection transfers until all stripes have
+/// connected to the peer, and is closed then. So a peer whose additional ports are blocked loses no time.
 class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from_this<StripedTorrent> {
   public:
     /// @param started  is called whenever stripes are started
@@ -50,7 +50,7 @@ class StripedTorrent : public lt::torrent_plugin, public std::enable_shared_from
     void update();
     void restart();
     [[nodiscard]] bool may_run(const lt::torrent_status& status) const;
-    void start(bool complete);
+    void start(const lt::torrent_status& status);
     void negotiate(Peer& peer, bool complete);
 
     const std::shared_ptr<const StripeContext> context_;
