@@ -173,7 +173,7 @@ BlobHandle Mirror::open(const RemoteBlob& remote, bool only_cached) {
 
 void Mirror::answer(Exchange& client) {
     if (store_ && store_->serves(client.path, client.header("authorization"))) return store_->answer(client);
-    const std::optional<BlobRequest> request = route(client, routes_);
+    const std::shared_ptr<const BlobRequest> request = route(client, routes_);
     if (!request) return;
     BlobResponse response(client, *request, context_);
     if (!request->may_share)

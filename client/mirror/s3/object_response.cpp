@@ -72,10 +72,7 @@ bool ObjectResponse::send_piece(const Segment& segment) {
 }
 
 void ObjectResponse::send_bytes(std::string_view bytes) {
-    if (client_.has_begun())
-        client_.send(bytes);
-    else
-        client_.send_head(status_, range_.end - range_.begin, bytes);
+    client_.send(bytes);
     position_ += bytes.size();
 }
 

@@ -20,14 +20,15 @@ struct StoredObject {
 };
 
 /// Sends a range of an object, each piece as soon as it has arrived. What the cache cannot supply comes from
-/// the store. The head waits for the first byte, so that an early failure still has a status.
+/// the store.
 class ObjectResponse {
   public:
     /// May return an empty handle.
     using Open = std::function<BlobHandle(const RemoteBlob&)>;
 
-    ObjectResponse(Exchange& client, long status, ByteRange range, Counters& counters)
-        : client_(client), status_(status), range_(range), counters_(counters), position_(range.begin) {}
+    /// @param client  has a prepared head
+    ObjectResponse(Exchange& client, ByteRange range, Counters& counters)
+        : client_(client), range_(range), counters_(counters), position_(range.begin) {}
 
     /// Throws as RemoteBlob::download() and Exchange::send().
     void send(const StoredObject& object, const Open& open);
@@ -47,7 +48,6 @@ class ObjectResponse {
     void send_bytes(std::string_view bytes);
 
     Exchange& client_;
-    const long status_;
     const ByteRange range_;
     Counters& counters_;
     std::uint64_t position_;

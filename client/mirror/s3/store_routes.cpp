@@ -208,18 +208,16 @@ bool StoreRoutes::send_object(Exchange& client, const StoreRequest& request, sou
     if (asked ? asked->begin == asked->end : !client.header("range").empty()) return false;
     const ByteRange range = asked.value_or(ByteRange{0, size});
     pass_on_headers(client, *head);
-    if (asked) {
+    client.prepare_head(asked, size);
+    if (asked)
         std::erase_if(client.response_headers, [](const auto& one) {
             return one.first.starts_with("x-amz-checksum-") || one.first == "content-md5";
         });
-        client.response_headers["content-range"] =
-            fmt::format("bytes {}-{}/{}", range.begin, range.end - 1, size);
-    }
     const bool only_cached = range.end - range.begin < size && is_excerpt(file.url, range.end - range.begin);
     file.listed = true;
     file.gate = std::make_shared<sources::RequestGate>();
     try {
-        ObjectResponse(client, asked ? 206 : 200, range, counters_)
+        ObjectResponse(client, range, counters_)
             .send({file, {size, head->etag, {}}, identity}, std::bind_back(open_, only_cached));
     } catch (const sources::OtherVersion&) {
         const Lock lock(mutex_);

@@ -44,6 +44,7 @@ BlobResponse::BlobResponse(Exchange& client, const BlobRequest& request, CacheCo
         throw HttpError(416, "the range is outside the blob");
     }
     require_good_prefix(false);
+    client.prepare_head(asked_, id_.size);
 }
 
 void BlobResponse::require_good_prefix(bool verified) const {
@@ -59,14 +60,6 @@ HttpError BlobResponse::mismatch() const {
     return {502, fmt::format("{}: the content does not match {}", request_.remote.source, id_.digest)};
 }
 
-void BlobResponse::send_bytes(std::string_view bytes) {
-    if (client_.has_begun()) return client_.send(bytes);
-    if (asked_)
-        client_.response_headers["content-range"] =
-            fmt::format("bytes {}-{}/{}", range_.begin, range_.end - 1, id_.size);
-    client_.send_head(asked_ ? 206 : 200, range_.end - range_.begin, bytes);
-}
-
 bool BlobResponse::is_excerpt() const {
     // The parts of a parallel download are larger, and must come from the swarm.
     constexpr std::uint64_t kMaxExcerpt = 1 << 20;
@@ -75,9 +68,20 @@ bool BlobResponse::is_excerpt() const {
 }
 
 void BlobResponse::send_excerpt(std::uint64_t end) {
-    request_.remote.download(position_, end, *context_.counters,
-                             std::bind_front(&BlobResponse::send_bytes, this), client_.stopped());
+    request_.remote.download(position_, end, *context_.counters, std::bind_front(&Exchange::send, &client_),
+                             client_.stopped());
     position_ = end;
+}
+
+void BlobResponse::send_checked(const BlobHandle& handle) {
+    handle.read(position_, range_.end, *context_.counters, [&](std::string_view bytes) {
+        // This saves a copy. The file could still change on the way, which such a client would notice.
+        if (request_.client_verifies && client_.has_begun())
+            client_.send_file(handle.file->descriptor(), position_, position_ + bytes.size());
+        else
+            client_.send(bytes);
+        position_ += bytes.size();
+    });
 }
 
 void BlobResponse::send(BlobHandle handle) {
@@ -86,11 +90,8 @@ void BlobResponse::send(BlobHandle handle) {
     // containerd requests its ranges without an end, and disconnects when it has enough.
     const bool is_part = range_.end < id_.size || (range_.begin > 0 && request_.client_verifies);
     if (!handle.file && (is_excerpt() || is_part)) return send_excerpt(range_.end);
-    if (handle.check) {
-        position_ = handle.read(position_, range_.end, *context_.counters,
-                                std::bind_front(&BlobResponse::send_bytes, this));
-        if (position_ == range_.end) return;
-    }
+    if (handle.check) send_checked(handle);
+    if (handle.check && position_ == range_.end) return;
     const State state = handle.file && !handle.check ? send_from_cache(handle) : State::kAbandoned;
     if (state == State::kMismatch && position_ > range_.begin) throw mismatch();
     Verifier verifier =
@@ -98,13 +99,13 @@ void BlobResponse::send(BlobHandle handle) {
     handle = {};
     if (state != State::kVerified) send_from_upstream(verifier);
     require_good_prefix(true);
-    send_bytes(last_byte_);
+    client_.send(last_byte_);
 }
 
 void BlobResponse::send_cached(const BlobHandle& handle, std::uint64_t end) {
     if (end <= position_) return;
     if (!handle.file->is_unchanged()) return send_excerpt(end);
-    send_bytes();
+    client_.send({});
     client_.send_file(handle.file->descriptor(), position_, end);
     if (!handle.file->is_unchanged()) {
         context_.sent.replace(id_, {}, SentPrefixes::wrong(id_));
@@ -125,7 +126,7 @@ BlobFile::State BlobResponse::send_from_cache(const BlobHandle& handle) {
             send_cached(handle, available - kReservedBytes);
         } else if (Clock::now() >= due) {
             if (client_.is_disconnected()) throw Disconnected();
-            send_bytes();
+            client_.send({});
             send_cached(handle, std::min(available, position_ + 1));
         } else {
             continue;
@@ -161,7 +162,7 @@ void BlobResponse::send_from_upstream(Verifier& verifier) {
             ++context_.counters->digest_failures;
             throw mismatch();
         }
-        send_bytes();
+        client_.send({});
         if (const std::uint64_t end = std::min(verifier.position(), last); end > position_) {
             client_.send(std::string_view(batch).substr(position_ - offset, end - position_));
             position_ = end;

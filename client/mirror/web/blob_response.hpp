@@ -4,27 +4,13 @@
 #include <optional>
 
 #include "client/mirror/cache/cache_entry.hpp"
-#include "client/mirror/web/exchange.hpp"
+#include "client/mirror/web/route_context.hpp"
 
 namespace shoal::mirror {
-
-struct ByteRange {
-    std::uint64_t begin = 0;
-    std::uint64_t end = 0;
-    bool operator==(const ByteRange&) const = default;
-};
 
 /// Parses a Range header (RFC 9110, 14.2). Returns nothing if it is to be ignored, and an empty range if it
 /// cannot be satisfied.
 std::optional<ByteRange> parse_range(std::string_view header, std::uint64_t size);
-
-/// The result of a route for a GET that the upstream has authorised.
-struct BlobRequest {
-    RemoteBlob remote;
-    bool may_share = false;
-    bool client_verifies = false;
-    bool upstream_failed = false;  ///< an earlier answer has authorised it
-};
 
 /// Sends a blob or a range of it while it arrives. The last byte waits until the whole blob has matched its
 /// digest. If the cache fails, the same response continues from the upstream. Only a part of an
@@ -45,9 +31,8 @@ class BlobResponse {
     BlobFile::State send_from_cache(const BlobHandle& handle);
     void send_from_upstream(Verifier& verifier);
     void send_excerpt(std::uint64_t end);
+    void send_checked(const BlobHandle& handle);
     void send_cached(const BlobHandle& handle, std::uint64_t end);
-    /// Sends the head unless that has been done, and then these bytes.
-    void send_bytes(std::string_view bytes = {});
     /// Throws unless the client may combine this range with the bytes that it has.
     /// @param verified  the blob is verified, so no prefix should be undecided
     void require_good_prefix(bool verified) const;

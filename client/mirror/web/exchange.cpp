@@ -102,6 +102,18 @@ void Exchange::write(std::string_view bytes, int flags) {
     unsent_ -= size;
 }
 
+void Exchange::prepare_head(std::optional<ByteRange> range, std::uint64_t size) {
+    range_ = range;
+    size_ = size;
+}
+
+void Exchange::send(std::string_view bytes) {
+    if (has_begun()) return write(bytes, 0);
+    if (!range_) return send_head(200, size_, bytes);
+    response_headers["content-range"] = fmt::format("bytes {}-{}/{}", range_->begin, range_->end - 1, size_);
+    send_head(206, range_->end - range_->begin, bytes);
+}
+
 void Exchange::send_file(int file, std::uint64_t begin, std::uint64_t end) {
     const std::uint64_t size = end - begin;
     while (begin < end) {
@@ -118,6 +130,7 @@ void Exchange::send_head(long status, std::optional<std::uint64_t> length, std::
     response.status = static_cast<int>(status);
     response.content_type.clear();
     if (status != 401) response_headers.erase("www-authenticate");
+    response.headers.reserve(response_headers.size());
     for (const auto& [name, value] : response_headers) response.headers.emplace_back(name, printable(value));
     std::string head;
     http::write_response_head(response, length, 11, keeps_alive_, http::http_date(time_of_day()), head);
@@ -126,9 +139,9 @@ void Exchange::send_head(long status, std::optional<std::uint64_t> length, std::
     status_ = status;
     unsent_ = head.size() + (has_body ? length.value_or(0) : 0);
     constexpr std::size_t kMaxCopied = 16 << 10;
-    if (!has_body || start.size() <= kMaxCopied) return send(has_body ? head.append(start) : head);
+    if (!has_body || start.size() <= kMaxCopied) return write(has_body ? head.append(start) : head, 0);
     write(head, MSG_MORE);
-    send(start);
+    write(start, 0);
 }
 
 void Exchange::respond(long status, std::string_view content) {

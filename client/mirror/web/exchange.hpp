@@ -15,6 +15,12 @@ namespace shoal::mirror {
 
 using Headers = std::map<std::string, std::string>;  ///< by lower-case name
 
+struct ByteRange {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+    bool operator==(const ByteRange&) const = default;
+};
+
 /// The decoded fields of a query or form, in their order.
 std::vector<std::pair<std::string, std::string>> parse_query(std::string query);
 
@@ -68,7 +74,10 @@ class Exchange {
     }
     /// @param start  of the body, which goes into the same packet
     void send_head(long status, std::optional<std::uint64_t> length, std::string_view start = {});
-    void send(std::string_view bytes) { write(bytes, 0); }
+    /// Prepares the head for a range of some content, or for all of it. The next send() begins with that
+    /// head, so that a failure before it still has a status.
+    void prepare_head(std::optional<ByteRange> range, std::uint64_t size);
+    void send(std::string_view bytes);
     void send_file(int file, std::uint64_t begin, std::uint64_t end);
     /// Sends a whole response.
     void respond(long status, std::string_view content);
@@ -85,6 +94,8 @@ class Exchange {
     const std::atomic<bool>& stopping_;
     FileDescriptor socket_;
     bool keeps_alive_;
+    std::optional<ByteRange> range_;  ///< this and the next: of prepare_head()
+    std::uint64_t size_ = 0;
     std::uint64_t unsent_ = 0;  ///< of the body
     long status_ = 0;
     std::string reason_;  ///< replaces the usual phrase after the status

@@ -132,11 +132,10 @@ std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context,
     const std::string_view revision = path[action + 1];
     Repository repository(client, context, access, repository_url(upstream, path.first(action)));
     const HubAnswers kept(context.answers, repository.url(), revision, "resolve/" + file);
-    const Repository::Reply reply = repository.ask(
-        {std::bind_front(describe_file, std::ref(context.http), url_at(revision)),
-         [&] { return kept.recall(); }, is_commit(revision), is_commit(revision) ? url_at(revision) : ""});
-    if (reply.anonymous && !reply.repeated)
-        kept.remember(*reply.anonymous, reply.anonymous->head.field("x-repo-commit"));
+    const Repository::Reply reply =
+        repository.ask({std::bind_front(describe_file, std::ref(context.http), url_at(revision)),
+                        [&] { return kept.recall(); }, is_commit(revision)});
+    if (reply.anonymous) kept.remember(*reply.anonymous, reply.anonymous->head.field("x-repo-commit"));
     const fetch::HttpAnswer& answer = reply.answer;
     if (answer.head.status >= 400) {
         relay(client, answer);
@@ -161,7 +160,8 @@ std::optional<BlobRequest> resolve_file(Exchange& client, RouteContext& context,
         .remote = {*blob, source, file_behind(source, context.http.downloader(access, url_at(commit))),
                    repository.url()},
         .may_share = context.options.closed || is_public,
-        .upstream_failed = reply.stale};
+        .upstream_failed = reply.stale,
+        .immutable = is_commit(revision)};
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 
 namespace shoal::mirror {
 
-/// A map that forgets each value after a fixed time. For any thread.
+/// A map that forgets each value after some time, and all of them when it is full. For any thread.
 template <typename Value>
 class RecentValues {
   public:
@@ -18,13 +18,16 @@ class RecentValues {
 
     explicit RecentValues(std::chrono::seconds lifetime) : lifetime_(lifetime) {}
 
-    void add(const std::string& name, Time now, Value value = {}) {
+    /// @param end  replaces the usual lifetime
+    void add(const std::string& name, Time now, Value value = {}, std::optional<Time> end = {}) {
+        constexpr std::size_t kMaxEntries = 4096;
         const Lock lock(mutex_);
         if (now >= next_sweep_) {
             std::erase_if(entries_, [now](const auto& entry) { return entry.second.first <= now; });
             next_sweep_ = now + lifetime_;
         }
-        entries_[name] = {now + lifetime_, std::move(value)};
+        if (entries_.size() >= kMaxEntries) entries_.clear();
+        entries_[name] = {end.value_or(now + lifetime_), std::move(value)};
     }
     void remove(const std::string& name) {
         const Lock lock(mutex_);

@@ -112,7 +112,7 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
         return answer && answer->head.status == 200 && answer->head.length ? answer : std::nullopt;
     };
     const Repository::Reply reply =
-        repository.ask({std::bind_front(probe_blob, std::ref(context.http), url), recall, true, url});
+        repository.ask({std::bind_front(probe_blob, std::ref(context.http), url), recall, true});
     const fetch::HttpHead& head = reply.answer.head;
     if (reply.anonymous && reply.anonymous->head.status == 404) context.answers.forget(subject);
     if (head.status != 200) {
@@ -128,7 +128,7 @@ std::optional<BlobRequest> route_blob(Exchange& client, RouteContext& context, R
         throw HttpError(502, access.upstream.name + " answers with a web page instead of this blob");
     const bool is_public =
         reply.stale || (reply.anonymous && reply.is_public() && !is_page(reply.anonymous->head));
-    if (is_public && !reply.stale && !reply.repeated) {
+    if (is_public && !reply.stale) {
         fetch::HttpAnswer size;
         size.head.status = 200;
         size.head.length = head.length;

@@ -1,8 +1,5 @@
 #include "client/mirror/web/repository.hpp"
 
-#include <fmt/format.h>
-
-#include "common/base/digest.hpp"
 #include "common/base/log.hpp"
 #include "common/text/url_secrets.hpp"
 
@@ -21,22 +18,6 @@ Repository::Repository(Exchange& client, RouteContext& context, Access access, s
     : client_(client), context_(context), access_(std::move(access)), url_(std::move(url)) {}
 
 Repository::Reply Repository::ask(const Question& question) {
-    if (question.blob_url.empty() || client_.method != "GET") return ask_upstream(question);
-    const Credentials& credentials = access_.credentials;
-    const std::string key =
-        fmt::format("{} {} {} {}", client_.remote.to_string(), std::to_underlying(credentials.kind),
-                    credentials.value.empty() ? "" : sha256_hex(credentials.value), question.blob_url);
-    const auto now = std::chrono::steady_clock::now();
-    if (std::optional<Reply> earlier = context_.permissions.find(key, now)) {
-        earlier->repeated = true;
-        return *std::move(earlier);
-    }
-    Reply reply = ask_upstream(question);
-    if (!reply.stale && reply.answer.head.status < 400) context_.permissions.add(key, now, reply);
-    return reply;
-}
-
-Repository::Reply Repository::ask_upstream(const Question& question) {
     const std::string& upstream = access_.upstream.url;
     const auto began = std::chrono::steady_clock::now();
     std::optional<fetch::HttpAnswer> earlier;

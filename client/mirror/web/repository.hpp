@@ -19,11 +19,15 @@ class Repository {
         /// Returns an earlier public answer.
         std::function<std::optional<fetch::HttpAnswer>()> recall;
         bool immutable = false;  ///< it names a digest or a commit
-        /// Of a blob whose content never changes. Its further GETs on this connection reuse a permission
-        /// briefly.
-        std::string blob_url{};
     };
-    using Reply = UpstreamReply;
+    struct Reply {
+        fetch::HttpAnswer answer;  ///< for the client
+        bool stale = false;
+        /// What the upstream now answers without credentials, unless that is a refusal or a failure.
+        std::optional<fetch::HttpAnswer> anonymous{};
+
+        [[nodiscard]] bool is_public() const { return stale || (anonymous && anonymous->head.status < 400); }
+    };
 
     /// @param url  identifies the repository among all upstreams
     Repository(Exchange& client, RouteContext& context, Access access, std::string url);
@@ -36,7 +40,6 @@ class Repository {
     void refuse_after_timeout() const;
 
   private:
-    Reply ask_upstream(const Question& question);
     [[nodiscard]] HttpError timeout_error() const;
     Reply serve_stale(fetch::HttpAnswer answer, const std::string& why);
     std::optional<fetch::HttpAnswer> anonymous_answer(const Question& question, const fetch::HttpAnswer& own);

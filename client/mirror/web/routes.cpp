@@ -17,13 +17,29 @@ bool is_plain_path(const std::string& path) {
            std::ranges::none_of(split_at(decoded, '/'), is_dots);
 }
 
-std::optional<BlobRequest> route(Exchange& client, RouteContext& context) {
+std::shared_ptr<const BlobRequest> route(Exchange& client, RouteContext& context) {
+    const std::string key = fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}", client.remote.to_string(),
+                                        client.method, client.path, client.query, client.header("host"),
+                                        client.header("user-agent"), client.header("authorization"));
+    const auto now = std::chrono::steady_clock::now();
+    if (const auto earlier = context.permissions.find(key, now).value_or(nullptr)) {
+        client.upstream = earlier->upstream;
+        client.response_headers = earlier->response_headers;
+        return earlier;
+    }
     if (!is_plain_path(client.path)) throw HttpError(400, "the path is not valid");
     const bool registry = client.path == "/v2" || client.path.starts_with("/v2/");
     const bool may_post = !registry || client.path == kTokenPath;
     if (client.method != "GET" && client.method != "HEAD" && (!may_post || client.method != "POST"))
         throw HttpError(405, kReadOnly);
-    return registry ? route_registry(client, context) : route_hub(client, context);
+    std::optional<BlobRequest> request =
+        registry ? route_registry(client, context) : route_hub(client, context);
+    if (!request) return nullptr;
+    request->upstream = client.upstream;
+    request->response_headers = client.response_headers;
+    auto shared = std::make_shared<const BlobRequest>(*std::move(request));
+    if (shared->immutable && !shared->upstream_failed) context.permissions.add(key, now, shared);
+    return shared;
 }
 
 UpstreamRequest forwarded(const Exchange& client, std::string url) {

@@ -10,8 +10,8 @@ namespace shoal::mirror {
 // These functions either answer the request, or set the response's headers and return the blob to send. They
 // throw HttpError and Error.
 
-/// Checks the request, and calls one of the next two.
-std::optional<BlobRequest> route(Exchange& client, RouteContext& context);
+/// Checks the request, and calls one of the next two, unless its connection has just got the same blob.
+std::shared_ptr<const BlobRequest> route(Exchange& client, RouteContext& context);
 /// The pull side of the OCI distribution specification, below /v2/.
 std::optional<BlobRequest> route_registry(Exchange& client, RouteContext& context);
 /// The part of the Hugging Face hub that downloads use.

@@ -41,18 +41,4 @@ std::string Grants::key(std::string_view server, std::string_view repository,
                                   credentials.value));
 }
 
-std::optional<std::string> Grants::find(const std::string& key, Time now) const {
-    const Lock lock(mutex_);
-    const auto found = grants_.find(key);
-    if (found == grants_.end() || now >= found->second.second) return std::nullopt;
-    return found->second.first;
-}
-
-void Grants::add(const std::string& key, const sources::Grant& grant, Time now) {
-    constexpr std::size_t kMaxGrants = 4096;
-    const Lock lock(mutex_);
-    if (grants_.size() >= kMaxGrants) grants_.clear();
-    grants_[key] = {grant.authorization, now + std::chrono::milliseconds(grant.lifetime) * 9 / 10};
-}
-
 }  // namespace shoal::mirror

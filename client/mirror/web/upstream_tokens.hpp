@@ -1,13 +1,12 @@
 #pragma once
 
 #include <chrono>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "client/mirror/web/credentials.hpp"
-#include "common/base/mutex.hpp"
+#include "client/mirror/web/recent_values.hpp"
 #include "common/fetch/http_request.hpp"
 #include "sources/registry_token.hpp"
 
@@ -27,12 +26,15 @@ class Grants {
     /// Contains no secret.
     static std::string key(std::string_view server, std::string_view repository,
                            const Credentials& credentials);
-    std::optional<std::string> find(const std::string& key, Time now) const;
-    void add(const std::string& key, const sources::Grant& grant, Time now);
+    [[nodiscard]] std::optional<std::string> find(const std::string& key, Time now) const {
+        return headers_.find(key, now);
+    }
+    void add(const std::string& key, const sources::Grant& grant, Time now) {
+        headers_.add(key, now, grant.authorization, now + std::chrono::milliseconds(grant.lifetime) * 9 / 10);
+    }
 
   private:
-    mutable Mutex mutex_;
-    std::map<std::string, std::pair<std::string, Time>> grants_ SHOAL_GUARDED_BY(mutex_);
+    RecentValues<std::string> headers_{sources::Grant().lifetime};
 };
 
 }  // namespace shoal::mirror

@@ -138,6 +138,8 @@ Exchange::Exchange(HttpRequest request, HttpSink sink, std::shared_ptr<CURL> cur
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request_.connect_timeout.count()));
     // A tracker's name may get a new address, and libcurl would keep the old one for a minute.
     if (request_.route != Route::kFile) set(CURLOPT_DNS_CACHE_TIMEOUT, 5L);
+    // libcurl would make two system calls for each 16 KiB.
+    if (request_.route == Route::kFile && request_.method == "GET") set(CURLOPT_BUFFERSIZE, 256L << 10);
     set(CURLOPT_MAXREDIRS, kMaxRedirects);
     set(CURLOPT_FOLLOWLOCATION, request_.redirects ? 1L : 0L);
     if (request_.timeout.count() > 0) set(CURLOPT_TIMEOUT_MS, static_cast<long>(request_.timeout.count()));

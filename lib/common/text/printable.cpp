@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/locale/utf.hpp>
 
 namespace shoal {
@@ -33,6 +34,8 @@ std::uint32_t take_code_point(std::string_view& text) {
 }
 
 std::string printable(std::string_view text, std::size_t most) {
+    if (text.size() <= most && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; }))
+        return std::string(text);
     std::string out;
     for (std::size_t shown = 0; !text.empty(); ++shown) {
         if (shown == most) return out + "...";
