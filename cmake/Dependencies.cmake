@@ -77,6 +77,17 @@ else()
   string(APPEND SHOAL_UNSUITABLE "    hiredis: not found\n")
 endif()
 
+# xxHash is used as a header, so the programs need no further library.
+find_path(SHOAL_XXHASH_INCLUDE xxhash.h)
+if(SHOAL_XXHASH_INCLUDE)
+  add_library(shoal_xxhash INTERFACE)
+  target_include_directories(shoal_xxhash SYSTEM INTERFACE "${SHOAL_XXHASH_INCLUDE}")
+  target_compile_definitions(shoal_xxhash INTERFACE XXH_INLINE_ALL)
+else()
+  list(APPEND SHOAL_MISSING_PACKAGES libxxhash-dev)
+  string(APPEND SHOAL_UNSUITABLE "    xxHash: not found\n")
+endif()
+
 shoal_require(nlohmann_json nlohmann-json3-dev MIN 3.9)
 
 shoal_require(fmt libfmt-dev)

@@ -41,6 +41,8 @@ add_library(shoal_mirror STATIC
   web/upstream_choice.cpp
   web/upstream_client.cpp
   web/upstream_tokens.cpp)
+# g++ keeps xxHash's state in registers only with -O3, which doubles its speed.
+set_source_files_properties(cache/range_check.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)
 target_link_libraries(shoal_mirror
   PUBLIC shoal_common shoal_fetch shoal_http shoal_receive shoal_sources
-  PRIVATE shoal_metrics shoal_preheat shoal_url shoal_warnings SQLiteCpp nlohmann_json::nlohmann_json)
+  PRIVATE shoal_metrics shoal_preheat shoal_url shoal_warnings shoal_xxhash SQLiteCpp nlohmann_json::nlohmann_json)

@@ -25,7 +25,7 @@ class RangeCheck {
     RangeCheck(BlobId id, std::shared_ptr<client::PieceChecksums> checksums)
         : id_(std::move(id)), checksums_(std::move(checksums)) {}
 
-    /// Returns the bytes from `begin` up to `end` or to the end of a piece, or none if they are damaged.
+    /// Returns the bytes from `begin` up to `end`, or none if any of them are damaged.
     std::string_view read(int file, std::uint64_t begin, std::uint64_t end, std::string& buffer);
     /// Whether read() has found damage since the last call of forget_damage().
     [[nodiscard]] bool found_damage() const { return found_damage_; }

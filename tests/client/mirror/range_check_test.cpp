@@ -17,18 +17,29 @@ TEST(MirrorRangeCheck, FindsAChangedBitInEveryWordOfABlockAndInItsTail) {
     const FileDescriptor file(::open((folder.path() / "blob").c_str(), O_RDWR | O_CLOEXEC));
     RangeCheck check(id, std::make_shared<client::PieceChecksums>(id.pieces()));
     std::string buffer;
-    ASSERT_EQ(check.read(file.get(), 5, id.size, buffer).size(), kPiece - 5);
-    ASSERT_EQ(check.read(file.get(), kPiece, id.size, buffer).size(), 1001U);
+    ASSERT_EQ(check.read(file.get(), 5, id.size, buffer).size(), id.size - 5);
     EXPECT_FALSE(check.found_damage());
 
     for (std::uint64_t at = kPiece - 500; at < id.size; ++at) {
         const auto bit = static_cast<char>(1 << (at % 7));
         ASSERT_EQ(::pwrite(file.get(), &bit, 1, static_cast<off_t>(at)), 1);
         EXPECT_EQ(check.read(file.get(), at, at + 1, buffer), "") << at;
+        EXPECT_EQ(check.read(file.get(), 5, id.size, buffer), "") << at;
         ASSERT_EQ(::pwrite(file.get(), "", 1, static_cast<off_t>(at)), 1);
         EXPECT_EQ(check.read(file.get(), at, at + 1, buffer), std::string(1, '\0')) << at;
     }
     EXPECT_TRUE(check.found_damage());
+}
+
+TEST(MirrorPieceChecksums, EveryDamagedCopyIsRejectedUntilTheChecksumIsForgotten) {
+    client::PieceChecksums checksums(2);
+    for (const std::size_t piece : {0U, 1U}) checksums.expect(piece, "expected");
+    EXPECT_FALSE(checksums.accept(0, "another hash"));
+    EXPECT_FALSE(checksums.accept(0, "another hash"));
+    EXPECT_TRUE(checksums.accept(0, "expected hash"));
+    EXPECT_EQ(checksums.of(0), "expected");
+    checksums.forget_expected(1);
+    EXPECT_TRUE(checksums.accept(1, "another hash"));
 }
 
 }  // namespace
