@@ -4,6 +4,7 @@ import contextlib
 import json
 import random
 import re
+import signal
 import socket
 import socketserver
 import threading
@@ -135,6 +136,18 @@ class Arriving(ThreadsCase):
     def test_an_object_of_a_store(self):
         self.use_store()
         self.check()
+
+    def test_a_host_continues_when_its_source_dies(self):
+        self.use_store()
+        self.resume[0]()
+        self.start_both()
+        self.assert_reads(self.open(self.member), 0, MIB)
+        response = self.open(self.outsider)
+        self.await_stripes()
+        self.assert_reads(response, 0, STOPS[1] - MIB)
+        self.daemons[0].stop(signal.SIGKILL)
+        self.assert_reads(response, STOPS[1] - MIB, SIZE)
+        self.assertLess(self.metric(self.outsider, 'bytes_total{source="upstream"}'), 4 * MIB)
 
     def test_a_requested_range_overtakes_the_rest(self):
         self.use_store()
