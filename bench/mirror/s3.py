@@ -51,8 +51,10 @@ def store_site(folder: pathlib.Path, hosts: int, sizes: list[int], rate: int = 0
 def aws(site: Site, hosts: list[Host], endpoint: str, *words: str) -> tuple[float, int]:
     """Returns the seconds until the last host has finished, and the bytes that the store's link has sent."""
     def download(host: Host) -> None:
-        run([tool("aws"), "s3", *words, f"copy-{began}-{host.number}/", "--quiet"], host, cwd=site.folder, timeout=3600, check=True,
-            env={**site.variables, "AWS_ENDPOINT_URL": endpoint, "HOME": str(site.folder)})
+        done = run([tool("aws"), "s3", *words, f"copy-{began}-{host.number}/", "--only-show-errors"], host, cwd=site.folder, timeout=3600,
+                   env={**site.variables, "AWS_ENDPOINT_URL": endpoint, "HOME": str(site.folder)})
+        if done.returncode != 0:
+            raise command.Failure(f"aws failed with {endpoint}: {done.stderr[-1000:]}")
 
     def sent() -> int:
         return int(next(iter(site.network.traffic().values())).sent)
