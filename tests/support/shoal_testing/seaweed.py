@@ -1,4 +1,5 @@
-"""A real SeaweedFS with the buckets `private` and `public`. It needs a network namespace of its own."""
+"""A real SeaweedFS with the buckets `private` and `public`. It needs a network namespace of its own.
+Only one can run on a machine at a time, because it has sockets with fixed names in /tmp."""
 
 import json
 import pathlib
