@@ -43,7 +43,7 @@ if [ "$1" = x86_64 ]; then
 else
     root+=-arm64
     # Two packages have only headers, and so no architecture.
-    libraries=$(grep -oE '[a-z0-9-]+-dev\b' "$repo/packaging/debian/control" | sed '/cli11\|json/!s/$/:arm64/')
+    libraries=$(sed -n '/^build=(/,/)$/p' "$repo/packaging/install-deps.sh" | grep -oE '[a-z0-9-]+-dev\b' | sed '/cli11\|json/!s/$/:arm64/')
     make_build_root "$root" --architectures=amd64,arm64 \
         "--include=mount g++-aarch64-linux-gnu ninja-build ccache python3 curl:arm64 libgmock-dev:arm64 ${libraries//$'\n'/ }"
     emulate_arm64  # The programs write their own manual pages and archive.
@@ -52,7 +52,8 @@ fi
 
 # shellcheck disable=SC2016 # dpkg-query expands this
 libtorrent=$(in_root "$root" dpkg-query --show --showformat='${source:Upstream-Version}' libtorrent-rasterbar-dev)
-dpkg --compare-versions "$libtorrent" ge 2.0.14 || die "Debian $archive_suite has libtorrent $libtorrent, but a release needs 2.0.14 or later"
+needed=$(sh "$repo/packaging/libtorrent-needed.sh" "$libtorrent")
+[ -z "$needed" ] || die "Debian $archive_suite has libtorrent $libtorrent, but a release needs $needed or later"
 in_root "$root" "${hardening[@]}" cmake --preset release -Wno-author "${options[@]}" "${@:3}" >/dev/null
 in_root "$root" cmake --build --preset release
 in_root "$root" bash -euo pipefail -c "$(declare -f pack); pack"

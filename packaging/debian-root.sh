@@ -3,7 +3,7 @@
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
-# The Debian release that the archives are built on. Debian 12 and 13 lack the security fixes of libtorrent 2.0.14.
+# The Debian release that the archives are built on. The libtorrent of Debian 12 and 13 lacks security fixes.
 archive_suite=forky
 # Debian's packages and Ubuntu's compiler have these protections by default, but Debian's compiler does not.
 # shellcheck disable=SC2034 # for the scripts that source this file

@@ -9,9 +9,9 @@
 #   packaging/install-deps.sh --browser also what tests/browser/run.sh needs
 #   packaging/install-deps.sh --interop also Node.js and npm, for webtorrent in tests/interop/matrix.py
 #   packaging/install-deps.sh --kubernetes also what tests/kubernetes/run.sh needs from Debian
-#   packaging/install-deps.sh --packages also what packaging/build-debs.sh needs, and test-debs.sh
+#   packaging/install-deps.sh --packages only what packaging/build-debs.sh needs, and test-debs.sh
 #   packaging/install-deps.sh --images  also what packaging/image/ needs
-#   packaging/install-deps.sh --roles   also what packaging/ansible/test.sh needs
+#   packaging/install-deps.sh --roles   only what packaging/ansible/test.sh needs
 #   packaging/install-deps.sh --release also what packaging/release.sh, cross-arm64.sh and tests/archive/run.sh need, except helm
 #   packaging/install-deps.sh --ci      also the second compiler and the linters for C++ (Debian 12 only)
 set -euo pipefail
@@ -52,9 +52,9 @@ case "${1:-}" in
     --interop) wanted+=("${tests[@]}" "${interop[@]}") ;;
     --kubernetes) wanted+=("${tests[@]}" "${images[@]}" "${kubernetes[@]}") ;;
     --bench) wanted+=("${tests[@]}" "${bench[@]}") ;;
-    --packages) wanted+=("${packages[@]}") ;;
+    --packages) wanted=("${packages[@]}") ;;
     --images) wanted+=("${packages[@]}" "${images[@]}") ;;
-    --roles) wanted+=("${packages[@]}" "${roles[@]}") ;;
+    --roles) wanted=("${packages[@]}" "${roles[@]}") ;;
     --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
     *) echo "usage: $0 [--archive|--quickstart|--bootstrap|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;

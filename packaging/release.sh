@@ -49,7 +49,7 @@ step() {
 
 # The packages and images also stay in build/debs, where test-debs.sh and test-images.sh find them.
 build_packages() {
-    "$repo/packaging/build-debs.sh" --out "$repo/build/debs"
+    "$repo/packaging/build-debs.sh" --out "$repo/build/debs" --archive "$files/shoal-$version-linux-x86_64.tar.gz"
     cp "$repo/build/debs"/{shoal,shoal-tracker,torrentgen}_"$version"_*.deb "$files"
 }
 

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Installs, runs, upgrades and purges the packages on bare Debian systems, and looks at them with lintian.
-#   packaging/test-debs.sh [--out DIR] [--no-build] [--only bare|booted|new_host|upgrade]...
+#   packaging/test-debs.sh [--out DIR] [--no-build] [--release bookworm|trixie] [--only bare|booted|new_host|upgrade]...
 # DIR (build/debs) is that of build-debs.sh, which is run first. Two systems are made by mmdebstrap from this machine's own package
 # sources and kept in DIR/test: one without systemd, whose units start-as-systemd starts, and one that boots systemd in systemd-nspawn.
-# The upgrade starts from the scripts, units and programs of release 0.6.0; see tests/support/build-release.sh.
+# The upgrade starts from the scripts, units and programs of release 0.6.0, and only on bookworm; see tests/support/build-release.sh.
 # Needs root, the git history and some minutes. Every line that begins with '#' is a command; what it printed follows. Ends with 0 where all is well.
 set -euo pipefail
 
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 out=$repo/build/debs
 build=yes
+release=bookworm
 parts=()
 arguments=("$@")
 last_release=b8fa7f6d
@@ -20,6 +21,7 @@ while [ $# -gt 0 ]; do
         -h | --help) sed -n '2,7s/^# //p' "${BASH_SOURCE[0]}"; exit 0 ;;
         --out) [ $# -ge 2 ] || { status=2 die "--out needs a directory"; }; out=$2; shift 2 ;;
         --no-build) build=; shift ;;
+        --release) [[ ${2:-} =~ ^(bookworm|trixie)$ ]] || { status=2 die "--release needs bookworm or trixie"; }; release=$2; shift 2 ;;
         --only) [[ ${2:-} =~ ^(bare|booted|new_host|upgrade)$ ]] || { status=2 die "--only needs a part: see --help"; }; parts+=("$2"); shift 2 ;;
         *) status=2 die "unknown argument $1: see --help" ;;
     esac
@@ -69,17 +71,6 @@ none_of() { # PATTERN DIR: no file of that name
     [ -z "$(find "$2" -name "$1" 2>/dev/null)" ]
 }
 
-# apt must not combine the programs with another release of libtorrent, which they refuse.
-test_libtorrent_bounds() {
-    local version name depends
-    version=$(dpkg-query -W -f '${source:Upstream-Version}' libtorrent-rasterbar-dev)
-    for name in shoal shoal-tracker torrentgen; do
-        depends=$(dpkg-deb --field "$out/${name}"_*.deb Depends)
-        check "$name needs libtorrent $version or later" grep -E "libtorrent-rasterbar[^ ]* \(>= $version\)" <<<"$depends"
-        check "$name excludes later releases" grep -E "libtorrent-rasterbar[^ ]* \(<< $version.1~\)" <<<"$depends"
-    done
-}
-
 clean_environment=(env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive)
 
 # shellcheck source=packaging/test-debs/packages.sh
@@ -94,9 +85,11 @@ clean_environment=(env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.U
 step "lintian"
 lintian --fail-on error,warning --info --tag-display-limit 0 "$out"/*.changes
 echo "lintian: no findings"
-test_libtorrent_bounds
 make_next_version
-[ ${#parts[@]} -gt 0 ] || parts=(bare booted new_host upgrade)
+if [ ${#parts[@]} -eq 0 ]; then
+    parts=(bare booted new_host)
+    [ "$release" != bookworm ] || parts+=(upgrade)
+fi
 : >"$work/times"
 for part in "${parts[@]}"; do
     case $part in

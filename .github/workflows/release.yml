@@ -65,7 +65,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
-      # The Debian packages are built for this release. The scripts create namespaces and mounts.
+      # The scripts create namespaces and mounts.
       image: debian:12
       options: --privileged --init
     defaults:
@@ -75,16 +75,11 @@ jobs:
       - name: Install git and GitHub's client
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends bzip2 ca-certificates curl gh git
+          apt-get install --yes --no-install-recommends ca-certificates curl gh git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-      - name: Install GCC and CMake
-        run: packaging/install-toolchain.sh
       - uses: azure/setup-helm@v4
       - name: Build
         env:

@@ -173,10 +173,9 @@ Check check_libtorrent() {
     // A program runs only with the release that it was compiled with.
     const std::string version =
         fmt::format("{}.{}.{}", lt::version_major, lt::version_minor, lt::version_tiny);
-    constexpr int kFixedRelease = 20014;
-    if (LIBTORRENT_VERSION_NUM >= kFixedRelease) return {"libtorrent", State::kOk, version, ""};
-    return {"libtorrent", State::kWarn, version + " lacks the security fixes of 2.0.14",
-            "if untrusted peers can reach this host, use shoal's release archive or image"};
+    if (std::string_view(SHOAL_NEEDED_LIBTORRENT).empty()) return {"libtorrent", State::kOk, version, ""};
+    return {"libtorrent", State::kWarn, version + " lacks the security fixes of " SHOAL_NEEDED_LIBTORRENT,
+            "if untrusted peers can reach this host, use shoal's release archive, packages or image"};
 }
 
 }  // namespace shoal::doctor

@@ -32,34 +32,12 @@ done
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/shoal-images.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 user=65532 # The Helm chart names it too.
-version=$(sed -n '1s/.*(\(.*\)).*/\1/p' "$repo/packaging/debian/changelog")
+# shellcheck source=packaging/archive-checks.sh
+. "$repo/packaging/archive-checks.sh"
 epoch=$(date -d "$(sed -n '/^ -- /{s/.*>  //p;q}' "$repo/packaging/debian/changelog")" +%s)
-declare -A oci_architecture=([x86_64]=amd64 [aarch64]=arm64)
 
 pack() { tar --sort=name --mtime="@$epoch" --numeric-owner --owner="$1" --group="$1" "${@:2}"; } # OWNER ARGUMENT...
 digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
-
-# The programs may be for another architecture, so nothing here runs them.
-check_archive() { # FILE UNPACKED-DIRECTORY
-    local program libtorrent
-    for program in shoal shoal-tracker torrentgen; do
-        [ -x "$2/lib/shoal/programs/$program" ] || die "$1 has no $program: use the archive of a release"
-    done
-    grep -qaz "${version//./\\.}\$" "$2/lib/shoal/programs/shoal" || die "$1 is not of version $version: use the source tree of its release"
-    [ -z "$test_programs" ] || return 0
-    libtorrent=$(sed -n 's/.*: libtorrent-rasterbar //p' "$2/lib/shoal/licenses/SOURCES" 2>/dev/null) || true
-    dpkg --compare-versions "$libtorrent" ge 2.0.14 ||
-        die "$1 has libtorrent ${libtorrent:-of an unknown version}, but the security fixes are in 2.0.14: use the archive of a release"
-    [ -x "$2/lib/shoal/programs/curl" ] || die "$1 has no curl for the health check: build it again with packaging/build-archive.sh"
-}
-
-architecture_of() { # ELF-FILE
-    case $(od --address-radix=n --skip-bytes=18 --read-bytes=2 --format=x1 "$1") in
-        " 3e 00") echo x86_64 ;;
-        " b7 00") echo aarch64 ;;
-        *) return 1 ;;
-    esac
-}
 
 # Adds everything but the programs to a root directory.
 add_system_files() { # ROOT
@@ -83,9 +61,10 @@ make_layers() { # ARCHIVE
     [ -f "$1" ] || die "$1: not found"
     mkdir -p "$root/usr"
     tar -xf "$1" -C "$root/usr" --no-same-owner || die "$1: not a release archive"
-    [ -z "$test_programs" ] || cp /usr/bin/curl "$root/usr/lib/shoal/programs/"
-    check_archive "$1" "$root/usr"
-    architecture=$(architecture_of "$root/usr/lib/shoal/programs/shoal") || die "$1 is for neither x86-64 nor arm64"
+    check_programs "$1" "$root/usr"
+    if [ -n "$test_programs" ]; then cp /usr/bin/curl "$root/usr/lib/shoal/programs/"; else check_libtorrent "$1" "$root/usr"; fi
+    [ -x "$root/usr/lib/shoal/programs/curl" ] || die "$1 has no curl for the health check: build it again with packaging/build-archive.sh"
+    architecture=$(architecture_of "$1" "$root/usr")
     layers=$work/$architecture
     mkdir "$layers" 2>/dev/null || die "$1 is the second archive for $architecture"
     architectures+=("$architecture")
@@ -125,7 +104,7 @@ make_image() { # NAME HEALTH-PORT COMMAND...
     mkdir -p "$images/$name/blobs/sha256"
     for architecture in "${architectures[@]}"; do
         cd "$work/$architecture"
-        platform='"os":"linux","architecture":"'${oci_architecture[$architecture]}'"'
+        platform='"os":"linux","architecture":"'${architecture_name[$architecture]}'"'
         config='{"created":"'$(date -u -d "@$epoch" +%FT%TZ)'",'$platform',
             "config":{"User":"'$user:$user'","WorkingDir":"/","Volumes":{"/var/lib/'$name'":{}},'$health'
             "Env":["STATE_DIRECTORY=/var/lib/'$name'","CREDENTIALS_DIRECTORY=/run/credentials","PATH=/usr/bin"],
@@ -165,4 +144,4 @@ make_image shoal-tracker 6969 /usr/bin/shoal-tracker --config /etc/shoal-tracker
 make_image shoal 9190 /usr/bin/shoal daemon --config /etc/shoal/daemon.toml --metrics-listen 0.0.0.0:9190
 echo "images: $images"
 [ -z "$test_programs" ] || echo "These images are only for tests, because the system's libtorrent may lack security fixes."
-[ ${#architectures[@]} -gt 1 ] || echo "If the cluster has other nodes, give the chart --set 'image.architectures={${oci_architecture[${architectures[0]}]}}'."
+[ ${#architectures[@]} -gt 1 ] || echo "If the cluster has other nodes, give the chart --set 'image.architectures={${architecture_name[${architectures[0]}]}}'."

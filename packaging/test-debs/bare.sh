@@ -43,17 +43,25 @@ test_bare() {
     check "the Python module is there" bare test -e /usr/share/doc/shoal/examples/python/shoal.py
 
     step "From the signed repository"
-    printf 'Types: deb\nURIs: file:/srv/repository\nSuites: bookworm\nComponents: main\nSigned-By: /srv/repository/shoal-archive-keyring.gpg\n' \
+    printf 'Types: deb\nURIs: file:/srv/repository\nSuites: %s\nComponents: main\nSigned-By: /srv/repository/shoal-archive-keyring.gpg\n' "$release" \
         >"$work/bare/etc/apt/sources.list.d/shoal.sources"
     run_bare "apt-get -q update" | grep file:
     run_bare "apt install --yes torrentgen" | short
     bare apt-cache policy torrentgen | grep -A1 '\*\*\*'
     check "torrentgen works" bare torrentgen create /etc/hostname -o /root/hostname.torrent -a http://127.0.0.1:6969/announce --dry-run
-    sed -i 's/^Description.*/&!/' "$work/bare/srv/repository/dists/bookworm/main/binary-$(dpkg --print-architecture)/Packages"
-    rm "$work/bare/srv/repository/dists/bookworm/main/binary-$(dpkg --print-architecture)/Packages.gz"
+    sed -i 's/^Description.*/&!/' "$work/bare/srv/repository/dists/$release/main/binary-$(dpkg --print-architecture)/Packages"
+    rm "$work/bare/srv/repository/dists/$release/main/binary-$(dpkg --print-architecture)/Packages.gz"
     rm -rf "$work/bare/var/lib/apt/lists/"*repository*
     check "a list that was changed is refused" sh -c "chroot $work/bare apt-get update 2>&1 | grep -E 'Hash Sum mismatch|File has unexpected size'"
     rm "$work/bare/etc/apt/sources.list.d/shoal.sources"
+
+    step "The bundled libraries"
+    check "doctor accepts their libtorrent" grep -F '"check":"libtorrent","state":"ok"' <(bare_there shoal doctor --json)
+    check "the system has no libtorrent" none_of 'libtorrent*' "$work/bare/usr/lib/x86_64-linux-gnu"
+    run_bare "mkdir /root/portable && cd /root/portable && shoal portable && tar -xzf shoal-portable.tar.gz"
+    for program in shoal shoal-tracker torrentgen; do
+        check "the archive of 'shoal portable' has $program" "$work/bare/root/portable/bin/$program" --version
+    done
 
     step "Secrets"
     run_bare "install -d -m 700 /etc/credstore && umask 077 && echo s3cret > /etc/credstore/shoal-tracker.admin-token && echo fleet:pass > /etc/credstore/shoal.rpc-auth"
@@ -84,7 +92,7 @@ test_bare() {
     check "removing keeps the state" test -s "$work/bare/var/lib/private/shoal-tracker/swarms.db"
     run_bare "apt purge --yes shoal shoal-tracker torrentgen" | short
     check "purging removes the state" none_of 'shoal*' "$work/bare/var/lib/private"
-    for path in /var/lib/shoal /var/lib/shoal-tracker /etc/shoal /etc/shoal-tracker /usr/bin/shoal /usr/bin/shoal-tracker /usr/bin/torrentgen; do
+    for path in /var/lib/shoal /var/lib/shoal-tracker /etc/shoal /etc/shoal-tracker /usr/{bin,lib}/{shoal,shoal-tracker,torrentgen}; do
         check "$path is gone" gone "$work/bare$path"
     done
     check "no link of a unit is left" none_of 'shoal*' "$work/bare/etc/systemd"

@@ -24,10 +24,15 @@ boot() {
     wait_for "systemd runs" sh -c "nsenter --target $leader --mount --pid --root systemctl is-system-running | grep -E 'running|degraded'"
 }
 
-start_system() {
+# shellcheck disable=SC2120 # hosts.sh passes arguments
+start_system() { # [PACKAGE...]: their versions of release 0.6.0 are put in /root/previous
+    local package directory
     make_system booted systemd-sysv
+    for package in "$@"; do make_previous_version "$package" "$work/booted/root/previous"; done
     chroot "$work/booted" apt-get -qq update
-    chroot "$work/booted" sh -c 'cd /root/debs && apt-get -qq install --download-only --yes ./*.deb' >/dev/null
+    for directory in debs ${1:+previous}; do
+        chroot "$work/booted" sh -c "apt-get -qq install --download-only --yes /root/$directory/*.deb" >/dev/null
+    done
     boot
     inside systemctl --version | sed -n 1p
 }

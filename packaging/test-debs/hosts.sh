@@ -78,9 +78,8 @@ installation() {
 
 test_upgrade() {
     step "Upgrade from 0.6.0"
-    local package process
-    start_system
-    for package in shoal shoal-tracker; do make_previous_version "$package" "$work/booted/root/previous"; done
+    local process
+    start_system shoal shoal-tracker
     install_package "/root/previous/*.deb"
     create_fleet
     run_inside "install -m 640 /root/fleet/fleet.toml /etc/shoal/ && mkdir /opt/before && echo before >/opt/before/weights"
@@ -91,6 +90,8 @@ test_upgrade() {
     process=$(main_process shoal)
     install_package "/root/debs/shoal-tracker_*.deb /root/debs/shoal_*.deb"
     check "the daemon is another process" test "$process" != "$(main_process shoal)"
+    run_inside "apt autoremove --yes" | short
+    check "the system's libtorrent is no longer needed" none_of 'libtorrent*' "$work/booted/usr/lib/x86_64-linux-gnu"
     run_inside "shoal wait llm/prod"
     installation >"$work/after"
     check "the group shoal-control is new and empty" inside grep "^shoal-control:x:[0-9]*:$" /etc/group

@@ -42,10 +42,11 @@ class Doctor(ClientTest):
 
     def test_an_old_libtorrent_gets_a_warning(self):
         version = re.search(r"libtorrent ([\d.]+),", run([program("shoal"), "--version"]).stdout)[1]
-        fixed = [int(part) for part in version.split(".")] >= [2, 0, 14]
+        needed = "2.1.1" if version.startswith("2.1.") else "2.0.14"
+        fixed = int(version.split(".")[2]) >= int(needed.split(".")[2])
         check = self.doctor()["libtorrent"]
         self.assertEqual((check["state"], check["found"]),
-                         ("ok", version) if fixed else ("warn", f"{version} lacks the security fixes of 2.0.14"))
+                         ("ok", version) if fixed else ("warn", f"{version} lacks the security fixes of {needed}"))
 
     def test_the_clock_against_our_own_tracker(self):
         url = self.enterContext(programs.Tracker()).announce_url

@@ -58,6 +58,7 @@ class Images(unittest.TestCase):
     def test_unsuitable_archives_are_refused(self) -> None:
         for reason, options in (("name the archives of a release", []),
                                 ("has libtorrent 2.0.8-1, but the security fixes are in 2.0.14", self.archive("amd64", libtorrent="2.0.8-1")),
+                                ("has libtorrent 2.1.0-1, but the security fixes are in 2.1.1", self.archive("amd64", libtorrent="2.1.0-1")),
                                 ("has libtorrent of an unknown version", self.archive("amd64", libtorrent="")),
                                 (f"is not of version {VERSION}", self.archive("amd64", version="0.0.1")),
                                 ("has no curl", self.archive("amd64", programs=PROGRAMS[:3])),

@@ -104,6 +104,13 @@ class Packaging(unittest.TestCase):
             self.assertGreater(len(expected), 1)
             self.assertEqual({path.name: path.read_bytes() for path in (examples / folder).iterdir()}, expected)
 
+    def test_each_branch_of_libtorrent_has_its_first_fixed_release(self):
+        for needed, versions in (("2.0.14", ("", "1.2.20", "2.0.8", "2.0.9-1", "2.0.13", "2.0.14~rc1")), ("2.1.1", ("2.1.0", "2.1.0-3")),
+                                 ("", ("2.0.14", "2.0.14-2", "2.0.100", "2.1.1", "2.1.10-1"))):
+            for version in versions:
+                with self.subTest(version):
+                    self.assertEqual(run(["sh", ROOT / "packaging/libtorrent-needed.sh", version], check=True).stdout.strip(), needed)
+
     def test_the_packages_have_the_programs_version(self):
         version = re.match(r"shoal \(([^)]+)\)", (DEBIAN / "changelog").read_text()).group(1)
         for name in ("shoal", "shoal-tracker", "torrentgen"):

@@ -3,7 +3,7 @@
 shoal_part: follower
 
 # Where packages come from: an apt repository with its key (a file of the controlling machine), or .deb files of the controlling machine.
-# Without either they have to be known to apt already.
+# Without either they have to be known to apt already. The suites bookworm and trixie have the same packages.
 shoal_repository: ""
 shoal_repository_key: ""
 shoal_repository_suite: bookworm
