@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "client/session/internals/handshake.hpp"
 #include "client/session/wire/connection.hpp"
 #include "common/base/log.hpp"
 #include "common/text/hex.hpp"
@@ -80,6 +81,12 @@ class MetadataSender : public lt::peer_plugin {
     MetadataSender(lt::peer_connection_handle connection, std::shared_ptr<MetadataReservation> reservation)
         : connection_(std::move(connection)), reservation_(std::move(reservation)) {}
 
+    /// libtorrent keeps the claim with the peer's address, so connections after the metadata need this too.
+    bool on_handshake(lt::span<const char>) override {
+        internals::ignore_v2_claim(connection_);
+        return reservation_->is_waiting();
+    }
+
     bool on_extended(int length, int message, lt::span<const char> body) override {
         constexpr int kMetadataMessage = 2;  // libtorrent's number for "ut_metadata"
         if (message != kMetadataMessage || body.size() < length || !reservation_->is_waiting()) return false;
@@ -100,7 +107,7 @@ class MetadataSender : public lt::peer_plugin {
 
 std::shared_ptr<lt::peer_plugin> MetadataReservation::new_connection(
     const lt::peer_connection_handle& connection) {
-    if (!is_waiting() || connection.type() != lt::connection_type::bittorrent) return nullptr;
+    if (connection.type() != lt::connection_type::bittorrent) return nullptr;
     return std::make_shared<MetadataSender>(connection, shared_from_this());
 }
 

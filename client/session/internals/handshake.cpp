@@ -17,4 +17,10 @@ void erase_extended_handshake(const libtorrent::bdecode_node& handshake) {
         libtorrent::bdecode({kEmpty.data(), static_cast<std::ptrdiff_t>(kEmpty.size())});
 }
 
+void ignore_v2_claim(const libtorrent::peer_connection_handle& connection) {
+    const auto native = connection.native_handle();
+    auto* const peer = native == nullptr ? nullptr : native->peer_info_struct();
+    if (peer != nullptr && !connection.associated_torrent().info_hashes().has_v2()) peer->protocol_v2 = false;
+}
+
 }  // namespace shoal::client::internals

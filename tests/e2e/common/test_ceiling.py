@@ -9,7 +9,7 @@ import unittest
 
 from channel_support import QUICK, TOKEN, ChannelCase, Machine
 from shoal_testing.bittorrent import bdecode, bencode, peer_id
-from shoal_testing.processes import PATIENCE, wait_until
+from shoal_testing.processes import PATIENCE, free_port, wait_until
 from shoal_testing.web import bearer
 
 MIB = 1 << 20
@@ -130,6 +130,25 @@ class ClaimedMetadata(ChannelCase):
         self.shoal("remove", "01" * 20, "--rpc", self.machine.rpc)
         numbers = iter(range(5, 256))
         wait_until(lambda: self.claim(next(numbers), 200 * MIB), "a removed torrent returns its share")
+
+
+class ClaimedVersion(ChannelCase):
+    def test_a_v1_magnet_link_accepts_no_v2_message(self):
+        port, info_hash = free_port(), bytes([1]) * 20
+        machine = Machine(self, "host", "--encryption", "off", "--listen", f"127.0.0.1:{port}")
+        self.shoal("add", f"magnet:?xt=urn:btih:{info_hash.hex()}", "--rpc", machine.rpc)
+
+        def connect():
+            peer = self.enterContext(socket.create_connection(("127.0.0.1", port), PATIENCE))
+            peer.sendall(b"\x13BitTorrent protocol\0\0\0\0\0\0\0\x10" + info_hash + peer_id(1))  # with the bit of BEP 52
+            stream = self.enterContext(peer.makefile("rb"))
+            return len(stream.read(68)) == 68 and (peer, stream)
+
+        peer, stream = wait_until(connect, "the daemon accepts a peer that offers v2")
+        hash_request, hash_reject = b"\x15", b"\x17"
+        peer.sendall(struct.pack(">I", 49) + hash_request + bytes(48))
+        while length := stream.read(4):
+            self.assertNotEqual(stream.read(int.from_bytes(length, "big"))[:1], hash_reject, "the daemon speaks v2")
 
 
 if __name__ == "__main__":
