@@ -4,59 +4,19 @@
 #   packaging/test-join.sh      as root on Debian 12, after a build; see also tests/support/build-release.sh
 set -euo pipefail
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-image=$repo/build/slow/join-host.tar
 current=${SHOAL_BIN:-$repo/build/release/bin}
-fail() { echo "$0: failed: $1" >&2 && exit 1; }
 [ $# = 0 ] || { sed -n '2,4s/^# //p' "$0" && exit; }
-# shellcheck source=packaging/wait-for.sh
-. "$repo/packaging/wait-for.sh"
+# shellcheck source=packaging/machines.sh
+. "$repo/packaging/machines.sh"
 
-if [ -z "${JOIN_TEST_DIR:-}" ]; then
-    if [ ! -e "$image" ]; then
-        mkdir -p "${image%/*}"
-        # shellcheck disable=SC2016 # apt fills these in
-        apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 'Origin: Debian' | sort -u |
-            mmdebstrap --quiet --variant=apt --include=systemd-sysv,dbus,libpam-systemd,openssh-server --format=tar bookworm "$image.part" -
-        mv "$image.part" "$image"
-    fi
-    SHOAL_RELEASED_BIN=$("$repo/tests/support/build-release.sh")
-    JOIN_TEST_DIR=$(mktemp -d)
-    export SHOAL_RELEASED_BIN JOIN_TEST_DIR
-    trap 'rm -rf --one-file-system "$JOIN_TEST_DIR"' EXIT
-    unshare --net --pid --kill-child --mount-proc "$0"
-    exit
-fi
-
-cd "$JOIN_TEST_DIR"
-machines=(origin gpu1 gpu2)
+SHOAL_RELEASED_BIN=$("$repo/tests/support/build-release.sh")
+export SHOAL_RELEASED_BIN
+isolate bookworm
+create_machines
+mkdir home && bindfs server home
+shared_home=--bind=$PWD/home:/home
 content=/srv/scratch/shoal/llm-prod
-declare -A container address=([origin]=10.0.0.1 [gpu1]=10.0.0.11 [gpu2]=10.0.0.12)
-mount -t tmpfs none /run
-ip link add lan up type bridge && ip address add 10.0.0.254/24 dev lan
-ssh-keygen -q -t ed25519 -N '' -f key
-mkdir -p server/me/.ssh home
-cp key server/me/.ssh/id_ed25519 && cp key.pub server/me/.ssh/authorized_keys
-for name in "${machines[@]}"; do
-    mkdir "$name" && tar -C "$name" -xf "$image" && chroot "$name" useradd --uid 1000 --password '*' me
-    echo "$name" >"$name/etc/hostname" && : >"$name/etc/machine-id"
-    for other in "${machines[@]}"; do echo "${address[$other]} $other"; done >>"$name/etc/hosts"
-    install -D -m 644 key.pub "$name/root/.ssh/authorized_keys" && install -d -o 1000 "$name/srv/scratch"
-    ip netns add "$name" && ip link add "$name" master lan up type veth peer name eth0 netns "$name"
-    ip -n "$name" address add "${address[$name]}/24" dev eth0 && ip -n "$name" link set eth0 up && ip -n "$name" link set lo up
-done
-sed 's/^/* /' origin/etc/ssh/ssh_host_ed25519_key.pub >server/me/.ssh/known_hosts
-chown -R 1000:1000 server/me
-bindfs server home
 
-on() { ssh -n -i key -o UserKnownHostsFile=server/me/.ssh/known_hosts -o BatchMode=yes "${1%@*}@${address[${1#*@}]}" -- "${@:2}"; } # USER@MACHINE COMMAND
-shoal() { on me@origin shoal "$@" 2>&1 | tee output; }
-boot() {
-    systemd-nspawn --quiet --directory="$1" --machine="$1" --hostname="$(cat "$1/etc/hostname")" --register=no --link-journal=no \
-        --network-namespace-path="/run/netns/$1" --bind="$PWD/home:/home" --keep-unit --boot </dev/null >"$1.log" 2>&1 &
-    container[$1]=$!
-    wait_for "$1 boots" on "root@$1" systemctl is-active multi-user.target
-}
-power_off() { kill "${container[$1]}" && wait "${container[$1]}"; }
 install_on_origin() {
     "$1/shoal" portable -o archive.tar.gz --force
     rm -rf origin/usr/local/lib/shoal && tar -C origin/usr/local -xf archive.tar.gz
@@ -75,7 +35,7 @@ trap '[ $? = 0 ] || for name in "${machines[@]}"; do on "root@$name" journalctl 
 
 echo "== a fleet of the last release"
 install_on_origin "$SHOAL_RELEASED_BIN"
-for name in "${machines[@]}"; do boot "$name" && on "root@$name" loginctl enable-linger me; done
+for name in "${machines[@]}"; do boot "$name" "$shared_home" && on "root@$name" loginctl enable-linger me; done
 shoal init
 for host in gpu1 gpu2; do shoal fleet join --hosts "$host" --dir /srv/scratch/shoal --follow llm/prod; done
 publish 1
@@ -99,7 +59,7 @@ on me@origin 'PATH=~/.local/bin:$PATH sh -c "shoal --version"' | grep -q "$versi
 echo "== a reboot, after which gpu2 has another name"
 for name in "${machines[@]}"; do power_off "$name"; done
 echo gpu9 >gpu2/etc/hostname
-for name in "${machines[@]}"; do boot "$name"; done
+for name in "${machines[@]}"; do boot "$name" "$shared_home"; done
 renamed_host_reports() { is_healthy && grep -q 9 <(cut -d' ' -f1 output); }
 wait_for "the fleet is back" renamed_host_reports
 shoal fleet verify all --wait
@@ -111,7 +71,7 @@ publish 3
 echo "== a reboot with an empty scratch disk"
 power_off gpu1
 rm -rf gpu1/srv/scratch/shoal
-boot gpu1
+boot gpu1 "$shared_home"
 wait_for "gpu1 gets its release from gpu2" runs gpu1 3
 
 echo "== leaving"
