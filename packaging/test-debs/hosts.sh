@@ -86,7 +86,8 @@ test_upgrade() {
     run_inside "SHOAL_FLEET=/root/fleet/fleet.toml shoal publish llm/prod /opt/before && shoal follow llm/prod"
     arrives /srv/shoal before
     run_inside "systemctl restart shoal && shoal wait llm/prod"
-    installation >"$work/before"
+    # The one intended change: the daemon closes its markers of releases to other users.
+    installation | sed '/\/\.release-1 /s/644$/600/' >"$work/before"
     process=$(main_process shoal)
     install_package "/root/debs/shoal-tracker_*.deb /root/debs/shoal_*.deb"
     check "the daemon is another process" test "$process" != "$(main_process shoal)"
