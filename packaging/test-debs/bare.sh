@@ -56,7 +56,7 @@ test_bare() {
     rm "$work/bare/etc/apt/sources.list.d/shoal.sources"
 
     step "The bundled libraries"
-    check "doctor accepts their libtorrent" grep -F '"check":"libtorrent","state":"ok"' <(bare_there shoal doctor --json)
+    check "doctor accepts their libtorrent" grep -F '"check":"libtorrent","state":"ok"' <(bare_there shoal doctor --json | tr -d ' \n')
     check "the system has no libtorrent" none_of 'libtorrent*' "$work/bare/usr/lib/x86_64-linux-gnu"
     run_bare "mkdir /root/portable && cd /root/portable && shoal portable && tar -xzf shoal-portable.tar.gz"
     for program in shoal shoal-tracker torrentgen; do
