@@ -27,7 +27,7 @@ boot() {
 # shellcheck disable=SC2120 # hosts.sh passes arguments
 start_system() { # [PACKAGE...]: their versions of release 0.6.0 are put in /root/previous
     local package directory
-    make_system booted systemd-sysv
+    make_system booted systemd-sysv,passwd
     for package in "$@"; do make_previous_version "$package" "$work/booted/root/previous"; done
     chroot "$work/booted" apt-get -qq update
     for directory in debs ${1:+previous}; do
