@@ -20,6 +20,7 @@ test_new_host() {
     create_fleet
     run_inside "chmod 600 /root/fleet/fleet.toml && cp /root/fleet/fleet.toml /etc/shoal/"
     wait_for "the services may read a fleet file that was copied with mode 600" fleet_file_is "root shoal-fleet 640"
+    wait_for "the daemon has restarted with it" inside sh -c 'journalctl --unit shoal | grep "closed to outsiders" && shoal status'
     publish first
     run_inside "shoal follow llm/prod"
     arrives /srv/shoal first
