@@ -19,7 +19,7 @@ pack() {
     lib/shoal/loader/shoal --list --inhibit-cache --library-path lib/shoal:lib/shoal/curl lib/shoal/programs/curl >../curl.libraries
     if grep '=> /' ../curl.libraries; then echo "curl needs these libraries, which the archive lacks" >&2; exit 1; fi
     # `shoal portable` finds only shared libraries. These are compiled into the programs.
-    for directory in /usr/share/doc/{libboost[0-9]*,libcli11,libsqlitecpp,libtomlplusplus,nlohmann-json3}-dev; do
+    for directory in /usr/share/doc/{libboost[0-9]*,libcli11,libsqlitecpp,libtomlplusplus,libxxhash,nlohmann-json3}-dev; do
         cp "$directory/copyright" "lib/shoal/licenses/${directory##*/}.copyright"
         dpkg-query --show --showformat='${Package}: ${source:Package} ${source:Version}\n' "${directory##*/}"
     done >>lib/shoal/licenses/SOURCES

@@ -17,7 +17,7 @@
 set -euo pipefail
 
 build=(g++ cmake make ninja-build ccache
-    libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev
+    libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libxxhash-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev zlib1g-dev libexpat1-dev)
 tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl ca-certificates curl systemd
     git jq tzdata shellcheck pyflakes3 openssh-server openssh-client
