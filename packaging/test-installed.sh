@@ -43,7 +43,5 @@ shoal publish llm/prod model
 grep -q "2 of 2 healthy" output || fail "both hosts are healthy"
 for host in gpu1 gpu2; do cmp origin/srv/models/model.bin "$(find "$host"/{home,root,srv} -path '*/llm-prod/current')/weights"; done
 [ "$user" != root ] || [ -e gpu1/srv/shoal/llm-prod ] || fail "gpu1 uses the package's service"
-# The machines share their control groups, so one waits for the services of the others to stop.
-kill "${container[@]}"
-wait
+# The machines end with this script. A shutdown would take minutes, because their services share control groups.
 echo "passed"
