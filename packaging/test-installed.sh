@@ -13,7 +13,7 @@ isolate "$1" "$1" "${files[@]}"
 create_machines
 for name in "${machines[@]}"; do
     cp -a server/me "$name/home/" && cp server/me/.ssh/* "$name/root/.ssh/" && install -d -o 1000 "$name/srv/models"
-    boot "$name" && on "root@$name" loginctl enable-linger me
+    boot "$name" && on "root@$name" loginctl enable-linger me root
 done
 trap '[ $? = 0 ] || for name in "${machines[@]}"; do on "root@$name" journalctl -n 25 _COMM=shoal _COMM=shoal-tracker; done' EXIT
 
