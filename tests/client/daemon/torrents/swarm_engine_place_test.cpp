@@ -6,7 +6,7 @@
 #include <fstream>
 #include <string>
 
-#include "client/receive/staging/staging_folder.hpp"
+#include "client/receive/replacement/version_switch.hpp"
 #include "common/base/error.hpp"
 #include "tests/client/daemon/torrents/swarm_engine_fixture.hpp"
 
@@ -182,8 +182,11 @@ TEST_F(SwarmEnginePlaceTest, KnowsADeliveryThatWasKilledBeforeItWasNoted) {
         client::StagingFolder staging(downloads_, one.hash);
         staging.open();
         std::filesystem::copy_file(good_copy(), staging.content("content"));
-        staging.deliver("content", client::OldContent::kKeep);
-        std::filesystem::rename(downloads_ / "content.old", staging.content("content"));
+        client::VersionSwitch change(
+            downloads_ / "content", staging.content("content"),
+            manifest::parse_manifest(manifest(), "content"), {.keep_old = true},
+            [](const auto&, const auto&) { return false; }, nullptr);
+        staging.deliver("content", {}, change.plan(), [&] { change.run(); });
     }
     engine_.load();
     ASSERT_TRUE(wait_until(is_seeding));
