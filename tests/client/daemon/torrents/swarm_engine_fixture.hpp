@@ -51,7 +51,7 @@ class SwarmEngineTest : public ::testing::Test {
     }
 
     void load(bool started) {
-        save_record_of_damaged_content(0, started);
+        save_record_of_damaged_content(1'000'000, started);
         engine_.load();
     }
     void save_record_of_damaged_content(std::int64_t done_at, bool started = true) {
