@@ -74,7 +74,8 @@ class NextModel(LauncherCase):
         self.assertNotIn("needs_index", (self.out("a").parent / "replies").read_text())
         calls = [line for log in self.out("a").parent.glob("trace.*") for line in log.read_text().splitlines() if "/out/model/shard" in line]
         self.assertEqual([call for call in calls if not call.startswith("pread")], [])
-        self.assertIn(sum(int(re.search(r"= (-?\d+)", call[call.rindex(")"):])[1]) for call in calls), range(1, SHARD // 2))
+        done = [call for call in calls if " = -1 EAGAIN " not in call]  # a read that would wait is repeated on another thread
+        self.assertIn(sum(int(re.search(r"\) += (\d+)$", call)[1]) for call in done), range(1, SHARD // 2))
 
     def test_a_partly_rewritten_shard_costs_its_change(self):
         for shard in self.shards:
