@@ -34,7 +34,7 @@ browser=(chromium)
 interop=()
 command -v npm >/dev/null || interop+=(nodejs npm)
 kubernetes=(etcd-server containernetworking-plugins busybox-static iptables)
-bench=(mktorrent wrk pssh socat slurmctld slurmd slurm-client munge)
+bench=(mktorrent wrk pssh socat udpcast uftp slurmctld slurmd slurm-client munge)
 packages=(build-essential debhelper dpkg-dev apt-utils gnupg lintian mmdebstrap systemd-container python3 iproute2 curl)
 images=(ca-certificates tzdata skopeo umoci runc)
 roles=(ansible yamllint)
@@ -105,3 +105,5 @@ run_apt() {
 run_apt update
 run_apt install --yes --no-install-recommends "${missing[@]}"
 rm -f "$log"
+# From the next boot on, this service would accept files from anyone.
+[[ " ${missing[*]} " != *" uftp "* ]] || "${as_root[@]}" env DPKG_MAINTSCRIPT_PACKAGE=uftp deb-systemd-helper disable uftp.service

@@ -52,7 +52,7 @@ CASES = {
     "large-update": Case(1, 5000 * MB, tools=("push", "rsync"), files=5, steps=_SMALL_UPDATES),
     "small-files": Case(1, 2000 * MB, tools=("push", "rsync"), files=200_000, steps=_SMALL_UPDATES),
     "200-hosts": Case(200, 20 * MB, 2 * MBIT),
-    "rivals": Case(20, 64 * MB, 50 * MBIT, tools=("push", "chain", "sbcast", "rsync"), concurrent=("sbcast", "rsync")),
+    "rivals": Case(20, 64 * MB, 50 * MBIT, tools=("push", "chain", "udpcast", "uftp", "sbcast", "rsync"), concurrent=("sbcast", "rsync")),
     "10g": Case(3, 5000 * MB, 625 * MBIT, tools=("push",), steps=_NEXT, time_scale=16, cores=8, threads=6),
     "40g": Case(3, 5000 * MB, 800 * MBIT, tools=("push", "publish"), steps=_NEXT, time_scale=50, cores=32, threads=16, mtu=9000),
 }

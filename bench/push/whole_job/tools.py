@@ -13,7 +13,7 @@ from .cases import Case
 from .channel import publish_command
 
 PROGRAMS = {"push": "ssh", "no_sync": "ssh", "publish": "ssh", "chain": "socat", "rsync": "parallel-rsync", "rsync_fsync": "parallel-rsync",
-            "sbcast": "sbcast"}
+            "sbcast": "sbcast", "udpcast": "udp-sender", "uftp": "uftp"}
 
 
 class Tools:
@@ -49,6 +49,23 @@ class Tools:
             send = f"{socat} - TCP:{name}:7000,retry=6000,interval=0.01"
         pack = shlex.join(["tar", "-b", "512", "-cC", str(source.parent), source.name])
         return [tool("bash"), "-c", "\n".join([*lines, f"{pack} | {send}", "wait"])]
+
+    def udpcast(self, source: pathlib.Path) -> list[Any]:
+        """tar, sent once by multicast. It verifies nothing."""
+        self._cluster.network.flood()
+        options = "--interface eth0 --nokbd --mcast-rdv-address 239.0.0.1 --ttl 1"
+        receive = f"udp-receiver {options} | tar -b 512 -xBC {DISK}"
+        pack = shlex.join(["tar", "-b", "512", "-cC", str(source.parent), source.name])
+        lines = [shlex.join(["ssh", "-n", name, receive]) + " &" for name in self._names]
+        return [tool("bash"), "-ec", "\n".join([*lines, f"{pack} | udp-sender {options} --min-receivers {len(self._names)}", "wait"])]
+
+    def uftp(self, source: pathlib.Path) -> list[Any]:
+        """Multicast with uftp's congestion control, because its default is a fixed 1 Mbit/s. Each receiver ends with the sender."""
+        self._cluster.network.flood()
+        receive = f"uftpd -d -I eth0 -D {DISK} -x 1 & read -r line; kill $!"
+        lines = ["exec {input}> >(" + shlex.join(["ssh", name, receive]) + ")" for name in self._names]
+        send = ["uftp", "-I", "eth0", "-x", "1", "-C", "tfmcc", "-H", ",".join(self._names), str(source)]
+        return [tool("bash"), "-c", "\n".join([*lines, shlex.join(send)])]
 
     def sbcast(self, source: pathlib.Path) -> list[Any]:
         """It copies one file at a time and creates no directories. The time for those and for the allocation is not counted."""
