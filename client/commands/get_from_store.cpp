@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cerrno>
 
 #include "client/commands/remote_sources.hpp"
 #include "client/content/existing_content.hpp"
@@ -70,7 +71,7 @@ bool has_extra_files(const LocalCopy& copy, const fs::path& place) {
 /// @param adds_files  leaves all other files of the directory alone
 void deliver_copy(const LocalCopy& copy, const fs::path& place, bool adds_files, bool replaces,
                   const manifest::CreateProgressFunction& progress) {
-    if (!is_there(place)) {
+    if (!is_there(place) || !(adds_files || replaces)) {
         if (const int reason = rename_to_free_name(copy.content(), place))
             throw file_error(place.string(), reason);
         return require_stored_renames(place.parent_path());
@@ -82,6 +83,8 @@ void deliver_copy(const LocalCopy& copy, const fs::path& place, bool adds_files,
             return is_same_inode(path_below(copy.content(), file), path_below(place, file));
         },
         progress);
+    if (!replaces && !change.replaced().empty())
+        throw file_error(text_below(place, *change.replaced().begin()), EEXIST);
     change.run();
     change.finish();
 }
@@ -133,7 +136,7 @@ void get_from_store(const std::string& url, const S3Options& s3, const DownloadO
     };
     RangeFetcher(copy, SourceCheck({})).finish(watch, job.warn());
     if (options.sync) flush_existing(copy->content());
-    deliver_copy(*copy, place, adds_files, options.force, job.on_hashed());
+    deliver_copy(*copy, place, adds_files, exists && options.force, job.on_hashed());
     delete_recursively(copy->content());
     result.elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
     job.report.done(job.facts, result);

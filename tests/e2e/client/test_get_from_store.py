@@ -1,5 +1,6 @@
 """`shoal get` of s3:// and hf:// URLs."""
 
+import concurrent.futures
 import json
 import os
 import random
@@ -8,6 +9,7 @@ import unittest
 from shoal_testing.case import ProgramTest
 from shoal_testing.content import read_files
 from shoal_testing.hub import Fault, Hub
+from shoal_testing.processes import PATIENCE
 from shoal_testing.s3 import ObjectStore
 
 
@@ -87,6 +89,17 @@ class GetFromStore(ProgramTest):
         self.place.symlink_to(self.place.rename(self.folder / "elsewhere"))
         self.assertIn("symbolic link", self.get("hf://org/llm", "--force", code=5))
         self.assertTrue(self.place.is_symlink())
+
+    def test_a_directory_that_appears_during_the_download_stays(self):
+        self.hub.faults.append(hold := Fault("weights", hold_at=1000))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            error = pool.submit(self.get, "hf://org/llm", code=5)
+            self.assertTrue(hold.reached.wait(PATIENCE))
+            self.place.mkdir()
+            (self.place / "notes").write_bytes(b"mine")
+            hold.released.set()
+        self.assertIn("exists", error.result())
+        self.assertEqual(read_files(self.place), {"notes": b"mine"})
 
     def test_wrong_bytes_get_no_name(self):
         self.hub.faults.append(Fault("config", wrong_at=0))
