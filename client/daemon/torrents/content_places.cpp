@@ -265,7 +265,9 @@ void ContentPlaces::accept_own_links() {
 }
 
 void ContentPlaces::watch(Torrent& torrent, const manifest::Manifest* facts) {
-    if (!torrent.is_delivered() || !(torrent.is<Settled>() || torrent.is<Standby>())) return;
+    // Existing content is served as soon as it has been read, which is before its flush.
+    const bool is_adopted = torrent.first_stamps && torrent.record.done_at == 0 && torrent.owns_place();
+    if (!(torrent.is_delivered() || is_adopted) || !(torrent.is<Settled>() || torrent.is<Standby>())) return;
     const auto stored = facts == nullptr ? facts_of(store_, torrent) : std::nullopt;
     if (facts != nullptr || stored) start_watch(torrent, new_watch(torrent, stored ? *stored : *facts));
 }

@@ -36,7 +36,7 @@ void ContentRounds::tick() {
 std::size_t ContentRounds::look(Torrent& torrent, std::size_t most) {
     // A release is in use whether or not it is served.
     const bool unused = torrent.activity.paused && torrent.record.role != TorrentRole::kRelease;
-    if (!torrent.watch || unused || torrent.checking() || !torrent.owns_place()) return 0;
+    if (!torrent.watch || unused || !torrent.owns_place()) return 0;
     const std::size_t files = std::min(most, torrent.watch->files());
     if (const std::string seen = torrent.watch->changed(most); !seen.empty()) changed_(torrent, seen);
     return files;

@@ -385,6 +385,19 @@ TEST_F(EngineSteps, WaitForTheLastFlush) {
     EXPECT_THAT(swarm_->calls, Contains(StartsWith("move")));
 }
 
+TEST_F(EngineSteps, WatchExistingContentBeforeItsFlushAndWhileTheSwarmStarts) {
+    std::filesystem::create_directories(downloads_ / "show");
+    std::ofstream(downloads_ / "show/a") << std::string(kFileBytes, 'a');
+    std::ofstream(downloads_ / "show/b") << std::string(kFileBytes, 'b');
+    const TorrentNumber number = add();
+    end_inspections(number);
+    ASSERT_EQ(engine_->view(number).state, TorrentState::kSeeding);
+    say(1, client::TorrentActivity::State::kCheckWaiting);
+    std::filesystem::remove(downloads_ / "show/b");
+    engine_->tick();
+    EXPECT_THAT(swarm_->torrents, IsEmpty());
+}
+
 TEST_F(EngineSteps, DeliverNothingBeforeTheDiskHasIt) {
     add();
     download(1);
