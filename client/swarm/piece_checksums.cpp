@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "common/base/digest.hpp"
+
 namespace shoal::client {
 
 PieceChecksums::PieceChecksums(std::size_t pieces, std::string recorded)
@@ -30,9 +32,12 @@ void PieceChecksums::forget(std::size_t piece) {
     recorded_.replace(piece * kSize, kSize, kSize, '\0');
 }
 
-void PieceChecksums::forget_expected(std::size_t piece) {
-    const Lock lock(mutex_);
-    expected_.erase(piece);
+void PieceChecksums::expect_bytes(std::size_t piece, std::string_view bytes) {
+    Lock lock(mutex_);
+    if (!expected_.contains(piece)) return;
+    lock.unlock();
+    const auto digest = sha1(bytes);
+    expect(piece, std::string(digest.begin(), digest.begin() + kSize));
 }
 
 std::string PieceChecksums::of(std::size_t piece) const {

@@ -25,8 +25,8 @@ class PieceChecksums {
     /// Returns whether the piece is as recorded, or else as expected. If so, it records the checksum.
     bool accept(std::size_t piece, std::string_view sha1);
     void forget(std::size_t piece);
-    /// The checksum may be what was damaged.
-    void forget_expected(std::size_t piece);
+    /// These bytes come from the source, so they correct a peer's checksum, which may be what was damaged.
+    void expect_bytes(std::size_t piece, std::string_view bytes);
 
     /// Empty if none is recorded.
     [[nodiscard]] std::string of(std::size_t piece) const;

@@ -14,12 +14,13 @@ constexpr std::uint32_t kWindow = 32;
 }  // namespace
 
 BlobSupply::BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
-                       const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now)
+                       const std::shared_ptr<BlobFile>& file,
+                       std::shared_ptr<client::PieceChecksums> checksums, std::string lease, TimePoint now)
     : context_(context),
       transfer_(transfer),
       remote_(std::move(remote)),
       file_(file),
-      feed_(std::make_shared<PieceFeed>(remote_.id, file, context)),
+      feed_(std::make_shared<PieceFeed>(remote_.id, file, std::move(checksums), context)),
       lease_(std::move(lease)),
       second_lease_(sha1_hex(lease_)),
       last_progress_(now) {}
@@ -103,7 +104,8 @@ void BlobSupply::prefer_next_pieces() {
 void BlobSupply::update_facts(TimePoint now) {
     const client::TorrentStatus status = context_.swarm.status(transfer_.id());
     announced_ = announced_ || std::ranges::all_of(context_.trackers, &TrackerServer::is_down);
-    const std::uint64_t received = status.downloaded + feed_->received();
+    // A repair has no upstream. A peer that takes the intact pieces is about to get the others from its own.
+    const std::uint64_t received = status.downloaded + (remote_.file ? feed_->received() : status.uploaded);
     if (std::exchange(received_, received) != received || (announced_ && !facts_.announced))
         last_progress_ = now;
     facts_.idle = std::chrono::duration_cast<std::chrono::milliseconds>(now - last_progress_);

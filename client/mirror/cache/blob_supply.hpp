@@ -16,7 +16,8 @@ class BlobSupply {
     /// @param remote  without `file`, only peers supply the blob
     /// @param lease  the key of the lease; empty if the blob is not shared
     BlobSupply(CacheContext& context, client::Transfer& transfer, RemoteBlob remote,
-               const std::shared_ptr<BlobFile>& file, std::string lease, TimePoint now);
+               const std::shared_ptr<BlobFile>& file, std::shared_ptr<client::PieceChecksums> checksums,
+               std::string lease, TimePoint now);
     BlobSupply(const BlobSupply&) = delete;
     BlobSupply& operator=(const BlobSupply&) = delete;
     ~BlobSupply();

@@ -62,7 +62,7 @@ BlobHandle CacheEntry::open(const RemoteBlob& remote, TimePoint now) {
 }
 
 void CacheEntry::start_download(TimePoint now, std::vector<bool> have) {
-    supply_ = std::make_unique<BlobSupply>(context_, transfer_, remote_, file_, lease_, now);
+    supply_ = std::make_unique<BlobSupply>(context_, transfer_, remote_, file_, checksums_, lease_, now);
     client::TorrentSpec spec;
     spec.draft = supply_->hooks();
     spec.have = std::move(have);
@@ -134,7 +134,6 @@ void CacheEntry::handle(const client::Event& event) {
         throw Error(ExitCode::kFileSystem, directory_.path.native(), failure->why);
     }
     if (const auto* const rejected = std::get_if<client::PieceRejected>(&event)) {
-        if (rejected->senders.empty()) checksums_->forget_expected(rejected->piece);  // it is the upstream's
         for (const client::PieceRejected::Sender& sender : rejected->senders)
             log::warning("damaged piece", {{"digest", directory_.id.digest},
                                            {"piece", std::to_string(rejected->piece)},

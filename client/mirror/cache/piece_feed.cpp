@@ -4,8 +4,13 @@
 
 namespace shoal::mirror {
 
-PieceFeed::PieceFeed(BlobId id, std::shared_ptr<BlobFile> file, const CacheContext& context)
-    : id_(std::move(id)), file_(std::move(file)), counters_(context.counters), wake_(context.wake) {}
+PieceFeed::PieceFeed(BlobId id, std::shared_ptr<BlobFile> file,
+                     std::shared_ptr<client::PieceChecksums> checksums, const CacheContext& context)
+    : id_(std::move(id)),
+      file_(std::move(file)),
+      checksums_(std::move(checksums)),
+      counters_(context.counters),
+      wake_(context.wake) {}
 
 bool PieceFeed::is_missing(std::uint32_t piece) {
     const Lock lock(mutex_);
@@ -56,6 +61,7 @@ void PieceFeed::fetch_range(const RemoteBlob& remote, std::uint32_t first, std::
 
 void PieceFeed::push(Piece piece, const sources::Stopped& stopped) {
     constexpr std::uint64_t kMaxUnwrittenBytes = 12 << 20;
+    checksums_->expect_bytes(piece.index, {piece.bytes.data(), piece.bytes.size()});
     Lock lock(mutex_);
     constexpr int kMaxDuplicates = 4;
     duplicates_in_a_row_ = file_->is_stored(piece.index) ? duplicates_in_a_row_ + 1 : 0;

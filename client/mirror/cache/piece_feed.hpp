@@ -8,6 +8,7 @@
 #include "client/mirror/cache/blob_file.hpp"
 #include "client/mirror/cache/cache_context.hpp"
 #include "client/mirror/cache/fetch_pause.hpp"
+#include "client/swarm/piece_checksums.hpp"
 
 namespace shoal::mirror {
 
@@ -20,7 +21,8 @@ class PieceFeed {
         std::vector<char> bytes{};
     };
 
-    PieceFeed(BlobId id, std::shared_ptr<BlobFile> file, const CacheContext& context);
+    PieceFeed(BlobId id, std::shared_ptr<BlobFile> file, std::shared_ptr<client::PieceChecksums> checksums,
+              const CacheContext& context);
 
     /// Downloads until no piece is missing or `stopped` returns true. A failure abandons the file.
     void fetch(const RemoteBlob& remote, const sources::Stopped& stopped);
@@ -46,6 +48,7 @@ class PieceFeed {
 
     const BlobId id_;
     const std::shared_ptr<BlobFile> file_;
+    const std::shared_ptr<client::PieceChecksums> checksums_;
     const std::shared_ptr<Counters> counters_;
     const std::shared_ptr<WakeEvent> wake_;
     std::atomic<std::uint64_t> received_ = 0;

@@ -31,15 +31,16 @@ TEST(MirrorRangeCheck, FindsAChangedBitInEveryWordOfABlockAndInItsTail) {
     EXPECT_TRUE(check.found_damage());
 }
 
-TEST(MirrorPieceChecksums, EveryDamagedCopyIsRejectedUntilTheChecksumIsForgotten) {
+TEST(MirrorPieceChecksums, EveryDamagedCopyIsRejectedAlsoAfterTheSourceHasCorrectedTheChecksum) {
     client::PieceChecksums checksums(2);
     for (const std::size_t piece : {0U, 1U}) checksums.expect(piece, "expected");
     EXPECT_FALSE(checksums.accept(0, "another hash"));
     EXPECT_FALSE(checksums.accept(0, "another hash"));
     EXPECT_TRUE(checksums.accept(0, "expected hash"));
     EXPECT_EQ(checksums.of(0), "expected");
-    checksums.forget_expected(1);
-    EXPECT_TRUE(checksums.accept(1, "another hash"));
+    checksums.expect_bytes(1, "abc");
+    EXPECT_FALSE(checksums.accept(1, "another hash"));
+    EXPECT_TRUE(checksums.accept(1, "\xa9\x99\x3e\x36\x47\x06\x81\x6a"));  // FIPS 180's example
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ THREADS = ("--network-threads", str(len(PORTS)), "--extra-ports", str(PORTS[0]))
 
 
 class PausingRelay(socketserver.ThreadingTCPServer):
-    """Each connection pauses at the STOPS until their events are set."""
+    """Each connection pauses at the STOPS until their events are set. No request passes while `is_open` is clear."""
 
     daemon_threads = True
 
@@ -35,12 +35,15 @@ class PausingRelay(socketserver.ThreadingTCPServer):
             super().__init__((host.address, port + 1), None)
             threading.Thread(target=self.serve_forever, daemon=True).start()
         self.target, self.url, self.events = (host.address, port), f"http://{host.address}:{port + 1}", [threading.Event() for _ in STOPS]
+        self.is_open = threading.Event()
+        self.is_open.set()
 
     def finish_request(self, request, client_address):
         with contextlib.suppress(OSError), socket.create_connection(self.target) as upstream:
             def forward():
                 with contextlib.suppress(OSError):
                     while part := request.recv(65536):
+                        self.is_open.wait()
                         upstream.sendall(part)
                     upstream.shutdown(socket.SHUT_WR)
             threading.Thread(target=forward, daemon=True).start()
@@ -57,7 +60,7 @@ class ThreadsCase(MirrorFleet):
     """`member` downloads from the upstream, and `outsider`, which is in the fleet too, from it."""
 
     def relay_to(self, port):
-        relay = self.enterContext(PausingRelay(self.origin, port))
+        relay = self.relay = self.enterContext(PausingRelay(self.origin, port))
         self.addCleanup(relay.shutdown)
         self.resume = [event.set for event in relay.events]
         return relay.url
@@ -179,9 +182,13 @@ class Cached(ThreadsCase):
             file.write(bytes([self.data[SIZE - MIB - 1] ^ 1]))
         record, now = path.with_name("record.json"), path.stat()
         record.write_text(json.dumps({**json.loads(record.read_text()), "stamp": f"{SIZE} {now.st_ino} {now.st_mtime_ns} {now.st_ctime_ns}"}))
-        self.start_host(self.member, "--limit-up", "6MB/s")
+        member = self.start_host(self.member, "--limit-up", "6MB/s")
         response = self.open(self.outsider)
+        # The report of the damage needs a new connection, which a host that has got the piece from the store does not make.
+        self.relay.is_open.clear()
         self.await_stripes()
+        wait_until(lambda: "is damaged: repairing it" in member.output(), "the sender learns of the damage")
+        self.relay.is_open.set()
         self.assert_reads(response, 0, SIZE)
         self.assertRegex(self.daemons[1].output(), r"damaged piece.*:689\d")
         wait_until(lambda: path.exists() and path.read_bytes() == self.data, "the copy is repaired")
