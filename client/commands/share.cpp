@@ -1,4 +1,8 @@
 #include <fmt/format.h>
+
+#include <deque>
+#include <map>
+
 #include "client/commands/commands.hpp"
 #include "client/commands/options.hpp"
 #include "client/commands/remote_sources.hpp"
@@ -116,6 +120,12 @@ void share_each(const ShareCommand& options, const manifest::CreateOptions& crea
     const SourceCheck check({options.common.private_key});
     EachReport seeding(seeding_options(options.common, options.seed_for), job);
     std::deque<Seed> seeds;
+    std::map<std::string, ContentWatch>
+        unread;  // started before the hashing, so that a write during it is noticed
+    const auto inspect = [&](const std::string& name, const manifest::Walk& walk) {
+        check.run(walk);
+        unread.try_emplace(name, walk, canonical_content(create.content / name));
+    };
     const auto take = [&](const each::BlobResult& result) {
         if (result.outcome == each::Outcome::kGone) return;
         try {
@@ -123,13 +133,14 @@ void share_each(const ShareCommand& options, const manifest::CreateOptions& crea
             std::string bytes = read_file(result.manifest, manifest::kMaxManifestBytes);
             const auto parsed = manifest::parse_manifest(bytes, result.manifest);
             seeds.emplace_back(std::move(bytes), parsed, create.content / result.name);
+            seeds.back().watch = std::move(unread.extract(result.name).mapped());
             job.report.shared_one(seeds.back().facts, result.manifest, manifest::magnet_link(parsed));
         } catch (const Error& error) {
             seeding.fail({result.name, ""}, error);
         }
     };
     each::create_each(
-        {create, torrents, options.force, [&](const manifest::Walk& walk) { check.run(walk); }},
+        {create, torrents, options.force, inspect},
         {take, [&](const each::EachProgress& done) { return job.on_hashed()(done.bytes); }, job.warn()});
     const std::size_t found = seeds.size() + seeding.failures.size();
     if (found == 0) throw Error(ExitCode::kFileSystem, create.content.string(), "contains nothing to share");

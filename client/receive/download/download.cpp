@@ -245,11 +245,12 @@ void Download::serve(TimePoint now) {
     space_.reset();
     transfer_.stop_web_seeds();
     linger_.begin(now, now - started_, !content_.manifest.trackers.empty() || !options_.trackers.empty());
-    served_.emplace(swarm_, transfer_.id(),
-                    ContentWatch(destination_.wanted(content_.manifest), destination_.path()), [this] {
-                        return recheck_served(content_.source.manifest,
-                                              destination_.wanted(content_.manifest), destination_.path());
-                    });
+    ContentWatch watch(destination_.wanted(content_.manifest), destination_.path());
+    if (const auto first = std::exchange(claim_.first_stamps(), std::nullopt)) watch.extend_back_to(*first);
+    served_.emplace(swarm_, transfer_.id(), std::move(watch), [this] {
+        return recheck_served(content_.source.manifest, destination_.wanted(content_.manifest),
+                              destination_.path());
+    });
 }
 
 void Download::poll_seeding(TimePoint now) {
@@ -334,8 +335,10 @@ void Download::restage(TimePoint now) {
 bool Download::deliver(TimePoint now) {
     for (const auto& file : destination_.replaced_files(content_.manifest, ReplacedFiles::kMinBytes))
         replaced_.hold(file);
+    const auto keep_stamps = [this](ContentWatch verified) { claim_.first_stamps() = std::move(verified); };
     if (!transfer_.deliver(content_.manifest, {.sync = options_.sync,
                                                .note_verified = true,
+                                               .after_rename = keep_stamps,
                                                .progress = claim_.checking(),
                                                .manifest_bytes = content_.source.manifest})) {
         restage(now);

@@ -183,6 +183,8 @@ bool DownloadClaim::try_lock() {
 }
 
 bool DownloadClaim::has_content() {
+    if (!is_push_ && options_.goals.any() && is_there(destination_.path()))
+        first_stamps_.emplace(destination_.wanted(content_.manifest), destination_.path());
     const std::string differs = destination_.verify(
         content_.manifest, {content_.source.manifest, options_.believe_verified, had_to_wait_, checking()});
     if (record_.is_owned()) return true;

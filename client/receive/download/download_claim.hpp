@@ -72,6 +72,8 @@ class DownloadClaim {
     Destination& destination() { return destination_; }
     [[nodiscard]] const DownloadOptions& options() const { return options_; }
     [[nodiscard]] DownloadListener& listener() const { return listener_; }
+    /// The files that `get` will serve, as they were before they were read or other programs could see them.
+    std::optional<ContentWatch>& first_stamps() { return first_stamps_; }
     /// Reports the progress of a check to the listener and to the processes that wait.
     [[nodiscard]] manifest::CreateProgressFunction checking();
     /// Restarts the timeouts of the processes that wait.
@@ -102,6 +104,7 @@ class DownloadClaim {
     const bool is_push_;
     DestinationRecord record_;
     Destination destination_;
+    std::optional<ContentWatch> first_stamps_;
     State state_ = State::kNew;
     ProgressMarker progress_{{}};
     ProgressMarker leave_request_{{}};

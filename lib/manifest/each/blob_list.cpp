@@ -125,12 +125,12 @@ class Finder {
             manifest::refuse_open_files(walk, options_.allow_open) || hides_mapped_writes(blob.path);
         if (newest < now_ - kClockStep && !may_change_unseen)
             blob.stamp = walk.single_file ? all : sha1_hex(all);
-        if (inspect_) inspect_(std::move(walk));
+        if (inspect_) inspect_(blob.name, walk);
         return true;
     }
 
     const manifest::CreateOptions& options_;
-    const std::function<void(manifest::Walk)>& inspect_;
+    const decltype(EachOptions::inspect)& inspect_;
     const manifest::WalkOptions inside_;
     manifest::WalkOptions whole_;        // of Blob::whole
     const manifest::PathFilter filter_;  // takes dot files, so that look_at() can count them

@@ -18,8 +18,9 @@ struct EachOptions {
         create;  ///< `content` is the folder that holds them; `name` and `only` are not used
     std::filesystem::path manifests;  ///< the folder for NAME.torrent; made where there is none
     bool force = false;  ///< hash all again, and replace manifests that no run like this one wrote
-    /// Sees the files of each blob, also of an unchanged one, and throws Error to refuse it. May be null.
-    std::function<void(manifest::Walk)> inspect = nullptr;
+    /// Sees the files of each blob before they are hashed, also of an unchanged one, and throws Error to
+    /// refuse it. May be null.
+    std::function<void(const std::string& name, const manifest::Walk&)> inspect = nullptr;
 };
 
 enum class Outcome {

@@ -34,12 +34,14 @@ class Seed(ClientTest):
         large = self.folder / "large.bin"
         with open(large, "wb") as file:
             file.writelines([b"x" * MIB] * 512)  # holes would be hashed before the first event
-        process = self.start("seed", self.make_torrent(large, name="large.torrent"), large, "--json",
-                             "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
-        process.wait_for(r'"event":"checking"')
-        with open(large, "r+b") as file:
-            file.write(b"damage")
-        self.assertEqual(process.wait(), 6, process.output())
+        torrent = self.make_torrent(large, name="large.torrent")
+        for command in (("seed", torrent, large), ("get", torrent, "-o", self.folder, "--seed-for", "1h")):
+            with self.subTest(command[0]), open(large, "r+b", buffering=0) as file:
+                process = self.start(*command, "--json", "--listen", "127.0.0.1:0", "--no-dht", "--no-lsd")
+                process.wait_for(r'"event":"checking"')
+                file.write(b"damage")
+                self.assertEqual(process.wait(), 6, process.output())
+                os.pwrite(file.fileno(), b"xxxxxx", 0)
 
     def test_content_that_is_missing_or_short_is_named(self):
         os.truncate(self.content / "a.bin", 1)
