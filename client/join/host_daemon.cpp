@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <memory>
 #include <thread>
 
 #include "client/fleet/operator_files.hpp"
@@ -83,10 +84,13 @@ bool HostDaemon::is_fleet_file_original() const {
 void HostDaemon::write_fleet_file() const {
     const fs::path path = record_.fleet_file;
     make_directories(path.parent_path());
-    const mode_t mode = packaged_ ? 0640 : 0600;  // The package's service reads it through its group.
+    // The package's service reads it through its group, as soon as it is there.
+    const mode_t mode = packaged_ ? 0640 : 0600;
+    const std::shared_ptr<void> restore(nullptr, [mask = ::umask(S_IRWXO)](void*) { ::umask(mask); });
     if (text_or_nothing(path) != request_.fleet_file)
         write_file_atomically(path, request_.fleet_file, Overwrite::kYes, mode);
-    if (packaged_) change_mode(path, mode);
+    else if (packaged_)
+        change_mode(path, mode);
 }
 
 void HostDaemon::check_before_start() const {
