@@ -46,6 +46,7 @@ add_library(shoal_swarm_engine STATIC
   torrents/start_request.cpp
   torrents/state_health.cpp
   torrents/state_saver.cpp
+  torrents/suppliers.cpp
   torrents/swarm_engine.cpp
   torrents/torrent.cpp
   torrents/torrent_copies.cpp

@@ -4,6 +4,7 @@
 #include "client/daemon/torrents/removals.hpp"
 #include "client/daemon/torrents/session_settings.hpp"
 #include "client/daemon/torrents/staging_pool.hpp"
+#include "client/daemon/torrents/suppliers.hpp"
 #include "client/daemon/torrents/torrent_outcomes.hpp"
 
 namespace shoal::daemon {
@@ -28,6 +29,7 @@ struct EngineParts {
     StateSaver saver{torrents, store, health, swarm, outcomes.guard(), clock};
     ContentPlaces places{torrents, store, saver, swarm};
     StagingPool staging{saver, queue};
+    Suppliers suppliers{swarm, store, torrents, prober, outcomes.guard()};
     client::FlushQueue flushes{};
 };
 

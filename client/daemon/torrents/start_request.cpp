@@ -113,7 +113,7 @@ std::vector<std::string> StartRequest::resume(Torrent& torrent) {
     // The session reverts a selection for which it could not copy data to or from the parts file.
     if (was_failed && !torrent.record.file_choices.empty())
         parts_.swarm.choose_files(torrent.transfer.id(), torrent.record.file_choices);
-    starter_.start_web_seeds(torrent);
+    parts_.suppliers.start_web_seeds(torrent);
     if (undelivered) torrent.request_flush();
     return replaced;
 }

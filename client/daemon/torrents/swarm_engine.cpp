@@ -54,8 +54,8 @@ void SwarmEngine::tick() {
     if (ticks_ % SessionState::kSaveEvery == 0 || (retry && parts_.health.session_behind()))
         parts_.session_state.save();
     if (retry && parts_.health.torrents_behind()) parts_.saver.save_all();
-    starter_.dial_resolved_peers();
-    starter_.poll_web_seeds();
+    parts_.suppliers.dial_resolved_peers();
+    parts_.suppliers.poll_web_seeds();
     rounds_.tick();
     parts_.removals.tick(parts_.clock());
     if (ticks_ % kReadRetry == 0) resume_readable();
@@ -93,7 +93,7 @@ void SwarmEngine::take_flushes() {
 }
 
 bool SwarmEngine::join_next() {
-    if (deadline() && std::chrono::steady_clock::now() >= *deadline()) starter_.poll_web_seeds();
+    if (deadline() && std::chrono::steady_clock::now() >= *deadline()) parts_.suppliers.poll_web_seeds();
     for (const client::FileJobs::Ended& job : starter_.jobs().take()) {
         Torrent* const torrent = parts_.torrents.find(job.id);
         if (torrent == nullptr) continue;
@@ -208,7 +208,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
         torrent.space->shrink(activity.wanted - std::min(activity.wanted, activity.wanted_done));
     // More files were chosen.
     if (was_complete && activity.state == State::kDownloading && torrent.record.started)
-        starter_.start_web_seeds(torrent);
+        parts_.suppliers.start_web_seeds(torrent);
     torrent.activity_at = parts_.clock();
     parts_.traffic.update(torrent);
     if (!torrent.watch) {

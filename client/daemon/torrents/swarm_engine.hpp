@@ -37,7 +37,7 @@ class SwarmEngine : public Engine {
     bool join_next();
     /// When join_next() has to be called at the latest.
     [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> deadline() const {
-        return starter_.deadline();
+        return parts_.suppliers.deadline();
     }
     /// A part of that: continues the deliveries whose content has reached the disk.
     void take_flushes();

@@ -137,7 +137,7 @@ void TorrentMerger::extend_manifest(Torrent& torrent, const std::string& manifes
     if (torrent.single_file && !torrent.complete())
         for (const std::string& url : added.web_seeds) parts_.swarm.add_web_seed(id, url);
     torrent.transfer.stop_web_seeds();
-    if (!torrent.activity.paused) starter_.start_web_seeds(torrent);
+    if (!torrent.activity.paused) parts_.suppliers.start_web_seeds(torrent);
 }
 
 }  // namespace shoal::daemon

@@ -8,7 +8,6 @@
 #include "client/content/existing_content.hpp"
 #include "client/content/file_selection.hpp"
 #include "client/metainfo/magnet.hpp"
-#include "client/metainfo/resolve.hpp"
 #include "client/receive/destination_check.hpp"
 #include "client/receive/staging/finish_move.hpp"
 #include "client/receive/staging/link_check.hpp"
@@ -27,20 +26,6 @@ bool may_stay_dormant(const Torrent& torrent, const client::TorrentSpec& spec) {
     const TorrentRecord& record = torrent.record;
     return client::all_set(spec.have) && record.done_at != 0 && !record.hook_owed && torrent.owns_place() &&
            !spec.check && !record.is_partial() && record.trackers.empty();
-}
-
-/// Resolves the peers that a magnet link names (BEP 9), which takes as long as the name server likes.
-std::vector<Endpoint> find_peers(const log::Field& torrent, const std::vector<std::string>& peers) {
-    std::vector<Endpoint> found;
-    for (const std::string& peer : peers) {
-        try {
-            found.append_range(client::resolve(peer));
-        } catch (const Error& unknown) {
-            log::warning("peer of a magnet link not found",
-                         {torrent, {"peer", peer}, {"why", unknown.what()}});
-        }
-    }
-    return found;
 }
 
 fs::path partial_release(const TorrentRecord& record) {
@@ -235,15 +220,13 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     std::vector<bool>().swap(record.have);
     std::string().swap(record.swarm_state);
     std::string().swap(record.staged_files);
-    if (!hosts.empty())
-        lookups_.emplace_back(record.number,
-                              std::async(std::launch::async, find_peers, torrent.log_id(), std::move(hosts)));
+    if (!hosts.empty()) parts_.suppliers.dial_by_name(torrent, std::move(hosts));
     torrent.activity_at = parts_.clock();
     torrent.fed_at = parts_.queue.last_tick();
     if (record.started) torrent.started_at = parts_.clock();
     torrent.activity.paused = !record.started;
     if (!record.trackers.empty()) parts_.swarm.set_trackers(torrent.transfer.id(), record.trackers);
-    if (record.started && !spec.dormant) start_web_seeds(torrent);
+    if (record.started && !spec.dormant) parts_.suppliers.start_web_seeds(torrent);
 }
 
 void TorrentStarter::withdraw(Torrent& torrent) {
@@ -486,52 +469,6 @@ void TorrentStarter::take_metadata(Torrent& torrent, const manifest::Manifest& f
     parts_.store.save_manifest(torrent.record.number, manifest_bytes);
     join(torrent, manifest_bytes);
     parts_.saver.touch(torrent);
-}
-
-void TorrentStarter::start_web_seeds(Torrent& torrent) {
-    const bool is_release = torrent.record.role == TorrentRole::kRelease;
-    if (!(torrent.has_web_seeds || is_release) || torrent.transfer.has_web_seeds() || torrent.complete())
-        return;
-    const auto facts = facts_of(parts_.store, torrent);
-    const auto bytes = parts_.store.manifest(torrent.number());
-    if (!facts || !bytes) return;
-    const auto warn = [&torrent](const std::string& url, const webseed::Finding& finding) {
-        log::warning("web seed failed", {torrent.log_name(), {"url", url}, {"why", finding.why}});
-    };
-    const auto warn_store = [&torrent](const std::string& url, const std::string& why) {
-        log::warning("the store cannot supply a release", {torrent.log_name(), {"url", url}, {"why", why}});
-    };
-    torrent.transfer.start_web_seeds(parts_.prober, *bytes, *facts, warn,
-                                     is_release ? warn_store : client::StoreSeed::OnFailure(),
-                                     std::chrono::steady_clock::now());
-    with_web_seeds_.insert(torrent.number());
-}
-
-void TorrentStarter::poll_web_seeds() {
-    const auto now = std::chrono::steady_clock::now();
-    deadline_.reset();
-    std::erase_if(with_web_seeds_, [&](TorrentNumber number) {
-        Torrent* const torrent = parts_.torrents.find(number);
-        if (torrent == nullptr) return true;
-        client::Transfer& transfer = torrent->transfer;
-        if (torrent->complete() || torrent->activity.paused) transfer.stop_web_seeds();
-        parts_.outcomes.guarded(*torrent,
-                                [&] { transfer.poll_web_seeds(now, torrent->activity.rate_down == 0); });
-        if (transfer.store() && transfer.store()->is_fetching())
-            deadline_ = now + std::chrono::milliseconds(50);
-        return !transfer.has_web_seeds();
-    });
-}
-
-void TorrentStarter::dial_resolved_peers() {
-    std::erase_if(lookups_, [this](auto& lookup) {
-        if (lookup.second.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return false;
-        if (Torrent* const torrent = parts_.torrents.find(lookup.first);
-            torrent != nullptr && torrent->transfer.is_joined())
-            parts_.outcomes.guarded(*torrent,
-                                    [&] { parts_.swarm.dial(torrent->transfer.id(), lookup.second.get()); });
-        return true;
-    });
 }
 
 }  // namespace shoal::daemon

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <future>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -54,14 +52,6 @@ class TorrentStarter {
     void drop_held_blocks(Torrent& torrent);
     /// Lets a torrent that was added by its magnet link go on to the content.
     void take_metadata(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest_bytes);
-    /// Does nothing unless the joined torrent is incomplete, and has web seeds or a store that are not
-    /// started.
-    void start_web_seeds(Torrent& torrent);
-    /// Call it once a second, and at the deadline.
-    void poll_web_seeds();
-    [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> deadline() const { return deadline_; }
-    /// Connects to the peers of magnet links whose names have been resolved. Call it once a second.
-    void dial_resolved_peers();
     /// Finds the complete torrent with this record's role and one of its labels that a new release should
     /// start from: the one at `record.reuse`, or else the newest. Its manifest is empty if there is none.
     [[nodiscard]] client::EarlierRelease earlier_release(const TorrentRecord& record) const;
@@ -80,12 +70,9 @@ class TorrentStarter {
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 
     EngineParts& parts_;
-    std::vector<std::pair<TorrentNumber, std::future<std::vector<Endpoint>>>> lookups_;
     client::PromisedSpace space_;
     client::FileJobs jobs_;
     std::set<TorrentNumber> checking_;
-    std::set<TorrentNumber> with_web_seeds_;  ///< so that thousands of others cost a tick nothing
-    std::optional<std::chrono::steady_clock::time_point> deadline_;
     TorrentCopies copies_{parts_, *this};
 };
 
