@@ -11,6 +11,7 @@ Hosts are network namespaces of one closed fleet. Every link has the same rate, 
 
 import argparse
 import contextlib
+import os
 import pathlib
 import statistics
 import sys
@@ -45,6 +46,7 @@ def store_site(folder: pathlib.Path, hosts: int, sizes: list[int], rate: int = 0
             site.limit_links(rate, rate)
         site.variables = {**KEY, "AWS_ENDPOINT_URL": store.endpoint, "AWS_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
         site.start_mirrors("s3://private/models")
+        os.sync()  # the uploads would still be written during the measurement
         yield site, store.endpoint
 
 
