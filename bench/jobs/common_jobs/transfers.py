@@ -13,7 +13,8 @@ from shoal_testing.tools import tool
 
 from .site import ANNOUNCE, Group, Job, Site, Timing, on_each, small_files, until
 
-PYTHON = f"PYTHONPATH={REPOSITORY}/packaging/python python3 -B"
+# An installed module is compiled only once too.
+PYTHON = f"PYTHONPATH={REPOSITORY}/packaging/python PYTHONPYCACHEPREFIX=$TMPDIR/compiled PYTHONDONTWRITEBYTECODE= python3"
 
 
 def serve_files(site: Site, host: SshHost) -> None:
