@@ -70,7 +70,7 @@ class AssignedChannel:
         """Pins a host to the release that it runs."""
         machine = self._testbed.responding(name)
         skip_unless(machine in self._labels and self._wanted(machine) and not self._problem(machine))
-        release = (machine.path(FOLDER) / "current").readlink().parts[0]
+        release = (machine.path(FOLDER) / "current").readlink().parts[0].partition("-")[0]  # another part of a release has a suffix
         self._follow(machine, f"{NAME}@{release}")
         self._pins.setdefault(machine, self._newest)
 
