@@ -151,6 +151,10 @@ void follow_with_hooks(remote::Rpc& client, const FollowOptions& options, Channe
 
 remote::Replies<json> follow_channel(const FollowOptions& given) {
     const auto pin = ReleaseReference::parse(given.channel);
+    if (!pin && given.channel.contains('@') && !given.channel.ends_with(".channel") &&
+        !is_there(given.channel))
+        throw Error(ExitCode::kUsage, given.channel, "names no release",
+                    "write CHANNEL@N with the release's number, or CHANNEL@latest");
     FollowOptions options = given;
     if (pin) options.channel = pin->channel;
     ChannelRequest request = follow_request(options);

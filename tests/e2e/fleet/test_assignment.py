@@ -198,6 +198,7 @@ class NamedReleases(AssignmentCase):
         self.shoal("publish", "llm/prod", self.model("v1", versions[0]), "--label", "gpu", "--no-daemon")
         self.shoal("publish", "llm/prod", self.model("v2", versions[1]))
         self.assertIn("is not on this host", self.shoal("follow", "llm/prod@9", on=pinned, code=1).stderr)
+        self.assertIn("names no release", self.shoal("follow", "llm/prod@v1", on=pinned, code=2).stderr)
         self.shoal("follow", "llm/prod@1", on=pinned)
         self.await_content(pinned, versions[0])
         pinned.kill("shoal")
