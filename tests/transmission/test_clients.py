@@ -129,12 +129,16 @@ class Clients(DaemonTest):
         self.assert_same(scenario)
 
     def test_tremc(self):
+        # Two threads of tremc 0.9.6 can read the same response, and it exits if one gets nothing.
+        without_threads = "import runpy, sys, threading as t; t.Thread.start = t.Thread.run; del sys.argv[0]; runpy.run_path(sys.argv[0], run_name='__main__')"
+
         def scenario(server):
             self.add_paused(server)
             terminal, its_end = pty.openpty()
             self.addCleanup(os.close, terminal)
             process = self.enterContext(subprocess.Popen(
-                [sys.executable, UNPACKED / "usr/bin/tremc", "-c", f"127.0.0.1:{server.port}"], stdin=its_end, stdout=its_end, stderr=its_end,
+                [sys.executable, "-c", without_threads, UNPACKED / "usr/bin/tremc", "-c", f"127.0.0.1:{server.port}"],
+                stdin=its_end, stdout=its_end, stderr=its_end,
                 env={"TERM": "xterm", "LINES": "40", "COLUMNS": "120", "HOME": str(self.folder), "LC_ALL": "C.UTF-8"}))
             self.addCleanup(process.kill)
             self.addCleanup(os.close, its_end)
