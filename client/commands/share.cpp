@@ -120,8 +120,8 @@ void share_each(const ShareCommand& options, const manifest::CreateOptions& crea
     const SourceCheck check({options.common.private_key});
     EachReport seeding(seeding_options(options.common, options.seed_for), job);
     std::deque<Seed> seeds;
-    std::map<std::string, ContentWatch>
-        unread;  // started before the hashing, so that a write during it is noticed
+    // These start before the hashing, so that a write during it is noticed.
+    std::map<std::string, ContentWatch> unread;
     const auto inspect = [&](const std::string& name, const manifest::Walk& walk) {
         check.run(walk);
         unread.try_emplace(name, walk, canonical_content(create.content / name));
