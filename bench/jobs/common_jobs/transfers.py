@@ -13,7 +13,7 @@ from shoal_testing.tools import tool
 
 from .site import ANNOUNCE, Group, Job, Site, Timing, on_each, small_files, until
 
-# An installed module is compiled only once too.
+# The module keeps its bytecode between runs, as an installed one does.
 PYTHON = f"PYTHONPATH={REPOSITORY}/packaging/python PYTHONPYCACHEPREFIX=$TMPDIR/compiled PYTHONDONTWRITEBYTECODE= python3"
 
 
