@@ -126,11 +126,11 @@ bool ContentWatch::is_unchanged(std::size_t file, const std::string& path) const
     return file < marked_ && files_[file].stamp && files_[file].stamp == stamp(path, true);
 }
 
-std::string ContentWatch::changed(std::size_t most, bool with_empty) {
+std::string ContentWatch::changed(std::size_t most) {
     std::vector<const char*> seen(std::min(most, files_.size()));
     for_each_index(seen.size(), [&](std::size_t at) {
         const File& file = files_[(next_ + at) % files_.size()];
-        if (!with_empty && file.stamp && file.stamp->size == 0) return;
+        if (ignores_empty_ && file.stamp && file.stamp->size == 0) return;
         if (const auto now = stamp(on_disk(file)); now != file.stamp)
             seen[at] = what_happened(file.stamp, now);
     });

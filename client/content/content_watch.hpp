@@ -54,8 +54,9 @@ class ContentWatch {
     /// The first file that is not as it was, and what is seen of that ("/srv/model.bin was written to");
     /// empty: none. Goes on where the last call ended.
     /// @param most  files to look at
-    /// @param with_empty  also report files that were empty, and so are in no piece
-    std::string changed(std::size_t most, bool with_empty = true);
+    std::string changed(std::size_t most);
+    /// Makes changed() skip the files that were empty, and so are in no piece.
+    void ignore_empty_files() { ignores_empty_ = true; }
     /// Returns whether a file was written to or replaced. Missing files, new links and modes do not count.
     [[nodiscard]] bool has_other_version() const;
     /// Checks that `path` leads to the inode that this file had at the start, and that it has not changed.
@@ -85,6 +86,7 @@ class ContentWatch {
     std::string root_;  ///< a path keeps all its parts beside it, for each torrent
     bool in_snapshot_;
     bool expects_new_ctimes_ = false;
+    bool ignores_empty_ = false;
     std::vector<File> files_;
     std::size_t marked_ = 0;  ///< the first of them; the others are directories
     std::size_t next_ = 0;

@@ -34,7 +34,6 @@ add_library(shoal_swarm_engine STATIC
   torrents/content_delivery.cpp
   torrents/content_mover.cpp
   torrents/content_places.cpp
-  torrents/content_rounds.cpp
   torrents/content_verifier.cpp
   torrents/join_queue.cpp
   torrents/legacy_upgrade.cpp

@@ -17,11 +17,12 @@ namespace shoal::client {
 
 /// Connects a Destination to a Swarm: it adds and removes the torrent, and handles its metadata, web seeds,
 /// announces and flushes. Before a download resumes or is delivered, it checks that the staged files still
-/// hold the verified pieces. Its owner queues it, stores its progress and passes its events on.
+/// hold the verified pieces. The Engine passes its events on.
 class Transfer {
   public:
     explicit Transfer(Destination& destination) : destination_(destination) {}
 
+    [[nodiscard]] const DestinationRecord& record() const { return destination_.record(); }
     /// 0 while it is not in a swarm.
     [[nodiscard]] TorrentId id() const { return id_; }
     [[nodiscard]] bool is_joined() const { return id_ != 0; }

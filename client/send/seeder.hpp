@@ -4,11 +4,11 @@
 #include <functional>
 #include <limits>
 #include <map>
-#include <set>
+#include <optional>
 
 #include "client/send/seed.hpp"
 #include "client/swarm/swarm.hpp"
-#include "client/torrent/served_torrent.hpp"
+#include "client/torrent/engine.hpp"
 #include "common/posix/stop_signal.hpp"
 
 namespace shoal::client {
@@ -37,7 +37,7 @@ class SeedListener {
 };
 
 /// Serves complete torrents from one session, and watches their files. For one thread.
-class Seeder {
+class Seeder final : private TorrentOwner {
   public:
     Seeder(SeedingOptions options, SeedListener& listener)
         : options_(std::move(options)), listener_(listener) {}
@@ -61,34 +61,35 @@ class Seeder {
     /// Reads a piece of a v1 torrent again. Returns false if it differs from its hash, as after a write
     /// through a mapping.
     [[nodiscard]] bool is_intact(TorrentId torrent, std::uint32_t piece) const;
-    [[nodiscard]] bool rechecking() const { return !suspects_.empty(); }
+    [[nodiscard]] bool rechecking() const { return engine_ && engine_->has_checks(); }
     [[nodiscard]] std::uint64_t bytes_rechecked() const;
     /// The sum of the served torrents. Its upload also counts those that were removed.
     [[nodiscard]] TorrentStatus status() const;
 
   private:
-    struct Served {
-        Seed seed;  ///< without its watch, which `files` has
-        ServedTorrent files;
+    struct Served : RecordedDestination<DestinationRecord>, Torrent {
+        explicit Served(Seed given) : Torrent(destination), seed(std::move(given)) {}
+
+        Seed seed;               ///< without its watch, which the Torrent has
         TorrentStatus status{};  ///< from activity events, which only many torrents need
         int rechecks = 0;
     };
 
-    void handle(const Event& event);
-    void poll_files();
-    BackgroundCheck::Work recheck(TorrentId torrent);
-    void poll_check(TorrentId torrent);
+    void on_event(Torrent& torrent, const Event& event) override;
+    void content_changed(Torrent& torrent, const std::string& seen, bool is_damaged) override;
+    void inspected(Torrent& torrent, Inspecting ended) override;
+
+    void take_activity(const ActivityChanged& changed);
     Seed withdraw(TorrentId torrent);
 
     SeedingOptions options_;
     SeedListener& listener_;
-    std::map<TorrentId, Served> served_;
-    TorrentId last_polled_ = 0;
+    std::optional<Engine> engine_;
+    std::map<TorrentId, std::unique_ptr<Served>> served_;
     std::chrono::steady_clock::time_point poll_at_;
     std::chrono::steady_clock::time_point put_items_at_;
     std::map<std::string, std::vector<std::string>> items_;
-    std::uint64_t uploaded_ = 0;  ///< by removed torrents
-    std::set<TorrentId> suspects_;
+    std::uint64_t uploaded_ = 0;    ///< by removed torrents
     std::unique_ptr<Swarm> swarm_;  ///< ends before the snapshots are deleted
 };
 

@@ -84,7 +84,7 @@ shoal_unit_test(daemon_tests
 shoal_unit_test(torrents_tests
   LIBRARIES shoal_swarm_engine
   SOURCES
-    daemon/torrents/content_rounds_test.cpp
+    torrent/engine_test.cpp
     daemon/torrents/engine_steps_test.cpp
     daemon/torrents/join_queue_test.cpp
     daemon/torrents/place_index_test.cpp
@@ -193,6 +193,7 @@ shoal_unit_test(disk_tests
     session/disk/disk_io_jobs_test.cpp
     session/disk/disk_io_test.cpp
     session/disk/hash_queue_test.cpp
+    session/disk/open_files_test.cpp
     session/disk/parts_test.cpp
     session/disk/segment_cache_test.cpp
     session/disk/shared_content_test.cpp)

@@ -49,7 +49,6 @@ void ContentDelivery::choices_changed(Torrent& torrent) {
 }
 
 void ContentDelivery::flushed(Torrent& torrent) {
-    if (!torrent.transfer.flushed() || !torrent.is<Flushing>()) return;
     Flushing flushing = std::get<Flushing>(torrent.end_work());
     // Others were chosen meanwhile: it is told again when these are there too.
     if (!torrent.record.file_choices.empty() && !parts_.places.has_all_wanted(torrent)) return;
@@ -60,15 +59,18 @@ void ContentDelivery::flushed(Torrent& torrent) {
     const std::string bytes = parts_.store.manifest(record.number).value_or("");
     auto facts = std::make_unique<const manifest::Manifest>(manifest::parse_manifest(bytes, record.name));
     const bool resumed = torrent.destination.holds_staging() && torrent.destination.resume_delivery(*facts);
-    if (!resumed && !(are_intact(torrent, bytes, *facts) && deliver(torrent, *facts, std::move(flushing))))
+    if (!resumed && !parts_.engine.is_intact(torrent, bytes, *facts)) {
+        if (torrent.is<Flushing>()) starter_.jobs().cancel(torrent.number());  // a comparison is out of date
         return;
+    }
+    if (!resumed && !deliver(torrent, *facts, std::move(flushing))) return;
     std::map<std::uint32_t, std::string> paths;
     for_each_file(*facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
         if (!record.is_staged() && record.wants(number) && !record.is_placed(number))
             paths[number] = record.name + "/" + file.path;
     });
     unstored_renames_.insert(record.folder);
-    torrent.begin_delivery({paths.size(), false, std::move(facts)});
+    torrent.begin(Delivering{paths.size(), false, std::move(facts)});
     record.is_staged() ? parts_.swarm.move(torrent.transfer.id(), record.folder)
                        : parts_.swarm.place_files(torrent.transfer.id(), paths);
 }
@@ -86,21 +88,8 @@ bool ContentDelivery::awaits_disk(Torrent& torrent, Flushing& flushing) {
             request.existing = torrent.destination.path();
         flushing.stored = parts_.flushes.add(torrent.number(), std::move(request));
     }
-    torrent.await_job(flushing);
+    torrent.begin(flushing);
     return true;
-}
-
-bool ContentDelivery::are_intact(Torrent& torrent, const std::string& manifest_bytes,
-                                 const manifest::Manifest& facts) {
-    using Files = client::Transfer::Files;
-    const Files files = torrent.transfer.check_for_delivery(manifest_bytes, facts);
-    if (files == Files::kDamaged) starter_.repair(torrent);
-    if (files == Files::kHashing) {
-        starter_.jobs().cancel(torrent.number());  // a comparison is out of date
-        torrent.await_flush();
-        starter_.await_check(torrent);
-    }
-    return files == Files::kIntact;
 }
 
 bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manifest& facts,
@@ -116,7 +105,7 @@ bool ContentDelivery::awaits_comparison(Torrent& torrent, const manifest::Manife
                             torrent.destination.staging_layout().content(torrent.record.name),
                             torrent.destination.path()));
     }
-    torrent.await_job(flushing);
+    torrent.begin(flushing);
     return true;
 }
 

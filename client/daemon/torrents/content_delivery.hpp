@@ -30,8 +30,6 @@ class ContentDelivery {
     /// Returns whether the staged files are still being compared with the directory that they replace. The
     /// torrent is flushed again when that ends.
     bool awaits_comparison(Torrent& torrent, const manifest::Manifest& facts, Flushing& flushing);
-    /// Returns false if the staged files must first be hashed or repaired.
-    bool are_intact(Torrent& torrent, const std::string& manifest_bytes, const manifest::Manifest& facts);
     /// Returns false if the files are not ready, or the torrent has failed.
     bool deliver(Torrent& torrent, const manifest::Manifest& facts, Flushing flushing);
     /// Stops the torrents that own its place.

@@ -79,7 +79,7 @@ void ContentMover::relocate(Torrent& torrent, const std::string& folder, bool mo
     torrent.record.moving_to = folder;
     parts_.saver.write(torrent);
     parts_.staging.flush_state();
-    torrent.begin_relocation(std::move(relocating));
+    torrent.begin(std::move(relocating));
     parts_.swarm.move(torrent.transfer.id(), target);
 }
 

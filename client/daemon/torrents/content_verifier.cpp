@@ -74,7 +74,7 @@ void ContentVerifier::record_damage(Torrent& torrent, const std::string& seen) {
                 verify(other);
             else if (other.record.is_staged() && other.destination.has_linked() && other.is<Settled>() &&
                      other.transfer.is_joined())
-                starter_.repair(other);
+                client::Engine::repair(other);
             else if (other.record.is_staged())
                 other.verify_after_delivery = true;
         });
@@ -123,8 +123,7 @@ void ContentVerifier::content_touched(Torrent& torrent) {
     parts_.places.watch(torrent);
 }
 
-void ContentVerifier::inspected(Torrent& torrent) {
-    const Inspecting inspection = std::get<Inspecting>(torrent.end_work());
+void ContentVerifier::inspected(Torrent& torrent, const Inspecting& inspection) {
     TorrentRecord& record = torrent.record;
     parts_.queue.over(torrent);
     torrent.reset_activity();

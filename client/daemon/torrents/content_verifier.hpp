@@ -25,7 +25,7 @@ class ContentVerifier {
     /// See Engine::content_touched().
     void content_touched(Torrent& torrent);
     /// Takes the result of an inspection: accepts the content, replaces it, or fails the torrent.
-    void inspected(Torrent& torrent);
+    void inspected(Torrent& torrent, const Inspecting& inspection);
     /// Starts a check that had to wait for the end of a delivery, if that has come.
     void delivery_advanced(Torrent& torrent);
 

@@ -6,6 +6,7 @@
 #include "client/daemon/torrents/staging_pool.hpp"
 #include "client/daemon/torrents/suppliers.hpp"
 #include "client/daemon/torrents/torrent_outcomes.hpp"
+#include "client/torrent/engine.hpp"
 
 namespace shoal::daemon {
 
@@ -17,6 +18,8 @@ struct EngineParts {
     Clock clock;
     LocalTime local_time;
     client::WebSeedProber prober;
+    client::TorrentOwner& owner;
+    client::Engine engine{swarm};
     TorrentTable torrents{};
     JoinQueue queue{torrents};
     Traffic traffic{};

@@ -107,7 +107,7 @@ std::vector<std::string> StartRequest::resume(Torrent& torrent) {
     torrent.record.goal_met = false;
     parts_.saver.touch_soon(torrent);
     if (!undelivered && !reserve_space(torrent)) return {};
-    if (!undelivered && starter_.repair_if_damaged(torrent)) return {};
+    if (!undelivered && parts_.engine.repair_if_damaged(torrent)) return {};
     torrent.activity.paused = false;
     parts_.swarm.retry(torrent.transfer.id());
     // The session reverts a selection for which it could not copy data to or from the parts file.

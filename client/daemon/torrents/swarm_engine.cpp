@@ -20,7 +20,7 @@ constexpr std::int64_t kStateRetry = 5;  // seconds between attempts while the s
 
 SwarmEngine::SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions options, Clock clock,
                          LocalTime local_time)
-    : parts_{swarm, store, std::move(clock), std::move(local_time), {options.web_seeds}} {
+    : parts_{swarm, store, std::move(clock), std::move(local_time), {options.web_seeds}, *this} {
     reconfigure(std::move(options));
 }
 
@@ -56,9 +56,34 @@ void SwarmEngine::tick() {
     if (retry && parts_.health.torrents_behind()) parts_.saver.save_all();
     parts_.suppliers.dial_resolved_peers();
     parts_.suppliers.poll_web_seeds();
-    rounds_.tick();
+    poll_files();
     parts_.removals.tick(parts_.clock());
     if (ticks_ % kReadRetry == 0) resume_readable();
+}
+
+void SwarmEngine::poll_files() {
+    constexpr std::size_t kFiles = 256;        // a stat takes a microsecond, and on a network much longer
+    constexpr std::size_t kIdleTorrents = 32;  // of 20,000, each has its turn in about ten minutes
+    std::size_t left = kFiles;
+    for (const TorrentNumber number : parts_.traffic.busy())
+        left -= client::Engine::check_files(parts_.torrents.at(number), left);
+    parts_.engine.poll_files(left, kIdleTorrents);
+}
+
+bool SwarmEngine::is_in_use(const client::Torrent& torrent) const {
+    // A release is in use whether or not it is served.
+    return own(torrent).owns_place() &&
+           (!own(torrent).activity.paused || own(torrent).record.role == TorrentRole::kRelease);
+}
+
+void SwarmEngine::inspected(client::Torrent& torrent, Inspecting ended) {
+    verifier_.inspected(own(torrent), ended);
+    check_now(own(torrent));  // for a write during the inspection
+}
+
+std::shared_ptr<const manifest::Manifest> SwarmEngine::manifest_of(const client::Torrent& torrent) const {
+    auto parsed = facts_of(parts_.store, own(torrent));
+    return parsed ? std::make_shared<const manifest::Manifest>(std::move(*parsed)) : nullptr;
 }
 
 void SwarmEngine::resume_readable() {
@@ -106,10 +131,7 @@ bool SwarmEngine::join_next() {
         });
     }
     take_flushes();
-    starter_.poll_checks([this](Torrent& torrent) {
-        verifier_.inspected(torrent);
-        rounds_.check_now(torrent);  // for a write during the inspection
-    });
+    parts_.engine.poll_checks();
     starter_.copies().poll_standby();
     return starter_.join_waiting();
 }
@@ -148,17 +170,12 @@ void SwarmEngine::hook_ended(TorrentNumber number) {
 }
 
 void SwarmEngine::handle(const client::Event& event) {
-    std::visit(
-        [this](const auto& one) {
-            if constexpr (requires { one.torrent; }) {
-                Torrent* const torrent = parts_.torrents.of_swarm(one.torrent);
-                // Without one it was removed while the event was under way.
-                if (torrent != nullptr) parts_.outcomes.guarded(*torrent, [&] { on(*torrent, one); });
-            } else {
-                on(one);
-            }
-        },
-        event);
+    parts_.engine.handle(event);
+    std::visit([this](const auto& one) { this->on(one); }, event);
+}
+
+void SwarmEngine::on_event(client::Torrent& torrent, const client::Event& event) {
+    std::visit([&](const auto& one) { this->on(own(torrent), one); }, event);
 }
 
 void SwarmEngine::on(const client::Listening& listening) {
@@ -178,8 +195,8 @@ void SwarmEngine::on(const client::ActivityChanged& changed) {
     next_activity_ =
         ticks_ + static_cast<std::int64_t>(std::min(changed.torrents.size() / kNewsATick, kLongestPause));
     for (const client::TorrentActivity& activity : changed.torrents) {
-        Torrent* const torrent = parts_.torrents.of_swarm(activity.torrent);
-        if (torrent != nullptr) parts_.outcomes.guarded(*torrent, [&] { update(*torrent, activity); });
+        client::Torrent* const torrent = parts_.engine.find(activity.torrent);
+        if (torrent != nullptr) guarded(*torrent, [&] { update(own(*torrent), activity); });
     }
 }
 
@@ -214,7 +231,7 @@ void SwarmEngine::update(Torrent& torrent, const client::TorrentActivity& activi
     if (!torrent.watch) {
         const bool was_read = torrent.first_stamps != nullptr;
         parts_.places.watch(torrent);
-        if (was_read) rounds_.check_now(torrent);
+        if (was_read) check_now(torrent);
     }
     if (activity.state != State::kCheckWaiting) torrent.joining = false;
 }
@@ -239,15 +256,14 @@ void SwarmEngine::on(Torrent& torrent, const client::PieceLayersReceived& receiv
                                manifest::add_piece_layers(*bytes, received.layers, torrent.record.name));
 }
 
-void SwarmEngine::on(Torrent& torrent, const client::Finished&) {
+bool SwarmEngine::finished(client::Torrent& complete) {
+    Torrent& torrent = own(complete);
     parts_.queue.over(torrent);
     torrent.space.reset();
     if (torrent.is_source()) parts_.swarm.request_activity();  // its publisher would wait for the next tick
     const bool untold = torrent.record.hook_owed && !torrent.hook_noticed;
     const bool delivered = torrent.record.done_at != 0 && !torrent.record.needs_delivery();
-    if (delivered && !untold) return;
-    torrent.forget_flush();
-    if (torrent.await_flush()) torrent.transfer.expect_flush();
+    return !delivered || untold;
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
@@ -255,14 +271,6 @@ void SwarmEngine::on(Torrent& torrent, const client::TorrentFailed& failed) {
         starter_.forget_pieces(torrent);
         parts_.traffic.update(torrent);
     }
-    if (failed.content_changed && torrent.owns_place() && torrent.complete()) {
-        const std::string seen = failed.path + " " + failed.why;
-        return failed.damaged_piece ? verifier_.damage_found(torrent, seen)
-                                    : verifier_.content_changed(torrent, seen);
-    }
-    // A read that met the very moment of the delivery.
-    if (torrent.is<Delivering>()) return parts_.swarm.retry(torrent.transfer.id());
-    if (client::Transfer::suggests_damage(failed) && starter_.repair_if_damaged(torrent)) return;
     // A delivered release is read-only. A refused write means that a check has found damage in it.
     const bool damaged =
         failed.error_number == EACCES && torrent.record.role == TorrentRole::kRelease && torrent.owns_place();
@@ -285,8 +293,6 @@ void SwarmEngine::on(Torrent& torrent, const client::TrackerFailed& failed) {
 }
 
 void SwarmEngine::on(Torrent& torrent, const client::PieceRejected& rejected) {
-    if (torrent.transfer.suggests_damage(rejected) && starter_.repair_if_damaged(torrent)) return;
-    if (torrent.transfer.piece_rejected(rejected.piece)) return starter_.drop_held_blocks(torrent);
     // Counted in the activity's `failed`, and fetched again.
     for (const client::PieceRejected::Sender& sender : rejected.senders) {
         if (sender.banned)
@@ -338,7 +344,7 @@ void SwarmEngine::on(Torrent& torrent, const client::FilePlaceFailed& failed) {
 std::vector<std::string> SwarmEngine::start(TorrentNumber number) {
     Torrent& torrent = parts_.torrents.at(number);
     std::vector<std::string> replaced = StartRequest(parts_, starter_).start(torrent);
-    rounds_.check_now(torrent);  // its files were not watched while it was stopped
+    check_now(torrent);  // its files were not watched while it was stopped
     return replaced;
 }
 

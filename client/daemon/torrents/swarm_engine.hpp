@@ -7,7 +7,6 @@
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/torrents/content_delivery.hpp"
 #include "client/daemon/torrents/content_mover.hpp"
-#include "client/daemon/torrents/content_rounds.hpp"
 #include "client/daemon/torrents/content_verifier.hpp"
 #include "client/daemon/torrents/torrent_registry.hpp"
 #include "client/daemon/torrents/torrent_upkeep.hpp"
@@ -15,11 +14,11 @@
 
 namespace shoal::daemon {
 
-/// Implements Engine on a Swarm and a StateStore. It owns the parts that do the work and dispatches events
-/// and requests to them. Each part depends only on parts that are declared before it. Everything runs on one
-/// thread. An idle torrent costs nothing per tick, because the swarm reports only those that changed. A
-/// failure of one torrent becomes that torrent's error: load, handle and tick do not throw it.
-class SwarmEngine : public Engine {
+/// Adds storage and the RPC's requests to a client::Engine, as the owner of its torrents. Each of its parts
+/// depends only on parts that are declared before it. Everything runs on one thread. An idle torrent costs
+/// nothing per tick, because the swarm reports only those that changed. A failure of one torrent becomes that
+/// torrent's error: load, handle and tick do not throw it.
+class SwarmEngine : public Engine, private client::TorrentOwner {
   public:
     SwarmEngine(client::Swarm& swarm, StateStore& store, EngineOptions options, Clock clock,
                 LocalTime local_time);
@@ -140,7 +139,7 @@ class SwarmEngine : public Engine {
     void content_touched(TorrentNumber number) override {
         verifier_.content_touched(parts_.torrents.at(number));
     }
-    void compare_stamps(TorrentNumber number) override { rounds_.check_now(parts_.torrents.at(number)); }
+    void compare_stamps(TorrentNumber number) override { check_now(parts_.torrents.at(number)); }
     bool flush_delivered() override;
     void rename(TorrentNumber number, const std::string& path, const std::string& name) override;
     [[nodiscard]] SessionView session() const override;
@@ -149,19 +148,49 @@ class SwarmEngine : public Engine {
     void close() override { close_requested_ = true; }
 
   private:
+    static Torrent& own(client::Torrent& torrent) { return static_cast<Torrent&>(torrent); }
+    static const Torrent& own(const client::Torrent& torrent) { return static_cast<const Torrent&>(torrent); }
+    static void check_now(Torrent& torrent) { client::Engine::check_files(torrent, SIZE_MAX); }
+
+    void guarded(client::Torrent& torrent, const std::function<void()>& step) override {
+        parts_.outcomes.guarded(own(torrent), step);
+    }
+    void on_event(client::Torrent& torrent, const client::Event& event) override;
+    [[nodiscard]] bool serves(const client::Torrent& torrent) const override {
+        return own(torrent).owns_place() && own(torrent).complete();
+    }
+    [[nodiscard]] bool is_in_use(const client::Torrent& torrent) const override;
+    void content_changed(client::Torrent& torrent, const std::string& seen, bool is_damaged) override {
+        is_damaged ? verifier_.damage_found(own(torrent), seen)
+                   : verifier_.content_changed(own(torrent), seen);
+    }
+    void inspected(client::Torrent& torrent, Inspecting ended) override;
+    [[nodiscard]] std::shared_ptr<const manifest::Manifest> manifest_of(
+        const client::Torrent& torrent) const override;
+    void warn(client::Torrent& torrent, const std::string& message) override {
+        log::warning(message, {own(torrent).log_id(), own(torrent).log_name()});
+    }
+    bool finished(client::Torrent& torrent) override;
+    void deliver(client::Torrent& torrent) override { delivery_.flushed(own(torrent)); }
+    void pieces_checked(client::Torrent& torrent) override { parts_.saver.touch(own(torrent)); }
+    void rejoin(client::Torrent& torrent, const std::optional<std::vector<bool>>& have) override {
+        starter_.rejoin(own(torrent), have.value_or(std::vector<bool>()));
+    }
+
+    /// Compares the stamps of some served files, first of those that are being sent.
+    void poll_files();
     void on(const client::ActivityChanged& changed);
     void on(const client::Listening& listening);
     void on(const client::ContentDeleted& deleted) { parts_.removals.session_ended(deleted); }
     static void on(const client::ListenFailed& failed);
-    static void on(const client::ItemReceived&) {}  // ChannelFollowers takes these
+    static void on(const auto& /*other*/) {}
     static void on(Torrent& torrent, const client::MetadataRejected& rejected);
     void on(Torrent& torrent, const client::PieceLayersReceived& received);
-    static void on(Torrent&, const client::ContentChecked&) {}
-    void on(Torrent& torrent, const client::Finished& finished);
+    static void on(Torrent& /*torrent*/, const auto& /*other*/) {}
     void on(Torrent& torrent, const client::TorrentFailed& failed);
     void on(Torrent& torrent, const client::TrackerAnswered& answered);
     void on(Torrent& torrent, const client::TrackerFailed& failed);
-    void on(Torrent& torrent, const client::PieceRejected& rejected);
+    static void on(Torrent& torrent, const client::PieceRejected& rejected);
     /// Serves the releases again that a read error has stopped, because hosts may have no other source, and
     /// the content whose disk has been mounted.
     void resume_readable();
@@ -172,15 +201,11 @@ class SwarmEngine : public Engine {
     void on(Torrent& torrent, const client::MetadataReceived& got) {
         starter_.take_metadata(torrent, client::Transfer::validate(got, torrent.record.name), got.manifest);
     }
-    void on(Torrent& torrent, const client::Flushed&) { delivery_.flushed(torrent); }
     void on(Torrent& torrent, const client::FilePlaced& placed);
     void on(Torrent& torrent, const client::ResumeDataReady& resume) {
         parts_.saver.write_soon(torrent, resume);
     }
     void on(Torrent& torrent, const client::ResumeDataFailed&) { parts_.saver.no_answer(torrent); }
-    static void on(Torrent& torrent, const client::WebSeedFailed& failed) {
-        torrent.transfer.web_seed_failed(failed, std::chrono::steady_clock::now());
-    }
     void update(Torrent& torrent, const client::TorrentActivity& activity);
 
     EngineParts parts_;
@@ -190,8 +215,6 @@ class SwarmEngine : public Engine {
     ContentMover mover_{parts_, starter_};
     ContentDelivery delivery_{parts_, starter_};
     ContentVerifier verifier_{parts_, starter_};
-    ContentRounds rounds_{parts_.torrents, parts_.traffic, parts_.outcomes.guard(),
-                          std::bind_front(&ContentVerifier::content_changed, &verifier_)};
     std::int64_t ticks_ = 0;
     std::int64_t next_activity_ = 0;  ///< the first tick at which the swarm is asked for activity again
     std::optional<std::uint16_t> peer_port_;  ///< of the first address that the swarm listens on

@@ -17,20 +17,9 @@ void Torrent::forget_pieces() {
     record.swarm_state = {};
 }
 
-void Torrent::prepare(Work work) {
-    work_ = std::move(work);
+void Torrent::show_preparing() {
     activity.state = State::kCheckWaiting;
     activity.paused = !record.started;
-}
-
-bool Torrent::await_flush() {
-    if (!is<Settled>() && !is<Flushing>()) return false;
-    if (is<Settled>()) work_ = Flushing{};
-    return true;
-}
-
-void Torrent::forget_flush() {
-    if (auto* const flushing = std::get_if<Flushing>(&work_)) flushing->stored = nullptr;
 }
 
 void Torrent::permit_repair() {
@@ -38,21 +27,6 @@ void Torrent::permit_repair() {
         destination.allow_replacing();
     else
         destination.allow_repair();
-}
-
-void Torrent::request_flush() {
-    if (transfer.is_joined() && await_flush()) transfer.flush();
-}
-
-bool Torrent::defer_choices() {
-    auto* const delivery = std::get_if<Delivering>(&work_);
-    if (delivery != nullptr) delivery->choices_changed = true;
-    return delivery != nullptr;
-}
-
-bool Torrent::count_placed_file() {
-    auto* const delivery = std::get_if<Delivering>(&work_);
-    return delivery != nullptr && delivery->files > 0 && --delivery->files == 0;
 }
 
 void Torrent::reset_activity() {

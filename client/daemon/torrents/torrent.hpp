@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -9,16 +8,12 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
-#include "client/content/content_watch.hpp"
-#include "client/content/flush_queue.hpp"
 #include "client/daemon/api/engine.hpp"
 #include "client/daemon/api/trouble_reason.hpp"
 #include "client/daemon/state/state_store.hpp"
-#include "client/receive/transfer.hpp"
-#include "client/torrent/promised_space.hpp"
+#include "client/torrent/torrent.hpp"
 #include "common/base/log.hpp"
 #include "manifest/manifest.hpp"
 #include "manifest/tree.hpp"
@@ -27,72 +22,28 @@ namespace shoal::daemon {
 
 using Clock = std::function<std::int64_t()>;  ///< seconds since 1970
 
+using client::Copying;
+using client::Delivering;
+using client::FinishingMove;
+using client::Flushing;
 using client::for_each_file;
+using client::Inspecting;
 using client::kUnwanted;
+using client::Queued;
+using client::Relocating;
+using client::Settled;
+using client::Standby;
+using client::Work;
 
-// What the daemon does with the content beside what the swarm does by itself, see Work.
-
-struct Settled {};
-/// It joins the swarm when its turn comes, see JoinQueue.
-struct Queued {
-    std::string manifest;  ///< of a small torrent; else it is read again then
-};
-/// Another copy of the same torrent is in the swarm, which takes only one. See TorrentCopies.
-struct Standby {};
-/// The content at its final path is being read. It is not in the swarm meanwhile, so another copy can be.
-struct Inspecting {
-    std::string change{};     ///< that was noticed; empty: none
-    bool is_routine = false;  ///< nothing has suggested that it is not the torrent's own
-    manifest::Match match = manifest::Match::kTree;
-    std::unique_ptr<client::BackgroundCheck> check{};
-};
-/// It starts from older content, and joins the swarm when that is copied.
-struct Copying {
-    std::shared_ptr<client::ReusedContent> prepared;  ///< once the copy is made
-};
-/// The daemon was killed while content moved to record.moving_to: the rest of it follows, then it joins the
-/// swarm.
-struct FinishingMove {};
-/// What is verified is on its way to the disk, and is then compared with a directory that it replaces.
-struct Flushing {
-    struct Comparison {
-        client::UnchangedFiles unchanged;  ///< a job writes it until `done`
-        std::atomic<bool> done = false;
-    };
-    client::FlushQueue::Done stored;         ///< null until the flush to stable storage has begun
-    std::shared_ptr<Comparison> comparison;  ///< null until it has begun
-};
-/// Complete content, or files that were chosen later, take their place.
-struct Delivering {
-    std::size_t files = 0;         ///< that the swarm has still to call by their final names
-    bool choices_changed = false;  ///< meanwhile
-    std::unique_ptr<const manifest::Manifest> facts;
-};
-/// The user wants it in another folder, record.moving_to.
-struct Relocating {
-    std::string made_folder;  ///< as record.made_folder, once it is over
-    std::unique_ptr<client::StagingFolder> staging;
-};
-
-/// The state of a torrent. The five after Settled come before it joins the swarm, and the others end when it
-/// leaves.
-using Work = std::variant<Settled, Queued, Standby, Inspecting, Copying, FinishingMove, Flushing, Delivering,
-                          Relocating>;
-
-/// One copy of a torrent on this host: what is saved of it, what the swarm says of it, and what is under way.
+/// Adds what the daemon saves of a torrent, and what it shows of it.
 /// TorrentTable has them all; the parts of SwarmEngine change them. `record.have` and `record.swarm_state`
 /// are empty while the torrent runs: the swarm has them, and tells them when they are to be saved.
-class Torrent {
+class Torrent : public client::RecordedDestination<TorrentRecord>, public client::Torrent {
   public:
     using State = client::TorrentActivity::State;
 
-    Torrent() = default;
-    Torrent(Torrent&&) = delete;
+    Torrent() : client::Torrent(destination) {}
 
-    TorrentRecord record;
-    client::Destination destination{record};
-    client::Transfer transfer{destination};
-    std::shared_ptr<client::PromisedSpace::Promise> space;  ///< null unless it is downloading
     client::TorrentActivity activity;
     std::int64_t activity_at = 0;
     bool verify_after_delivery = false;  ///< the user asked for it while files were moving
@@ -115,7 +66,6 @@ class Torrent {
     /// Its record had no ctime, so an edit that restored the modification time would look like damage.
     bool trusted_by_mark = false;
     std::string last_ban;  ///< describes the last peer that was banned for damaged pieces
-    std::unique_ptr<client::ContentWatch> watch;
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
     /// Until `watch` starts: the files as they were before they were read, or before other programs could see
@@ -160,41 +110,13 @@ class Torrent {
     /// Whether all wanted files are verified and at their final path.
     [[nodiscard]] bool is_delivered() const;
 
-    // Its work. Each kind begins from Settled unless its method says otherwise, and ends there.
-    void enqueue(std::string manifest) { work_ = Queued{std::move(manifest)}; }
-    void stand_by() { work_ = Standby{}; }
-    void begin_inspection(Inspecting inspection) { prepare(std::move(inspection)); }
-    void begin_copy(std::shared_ptr<client::ReusedContent> result) { prepare(Copying{std::move(result)}); }
-    void begin_finishing_move() { prepare(FinishingMove{}); }
-    /// Makes it Flushing. Returns false if content is moving, which is flushed afterwards.
-    bool await_flush();
-    /// Asks the swarm to write all verified pieces. ContentDelivery::flushed() takes the answer.
-    void request_flush();
+    /// Shows it as waiting for its check, while it is preparing().
+    void show_preparing();
     /// Permits it to replace its own files. Only a release may also lose other files, because its directory
     /// belongs to the daemon.
     void permit_repair();
-    /// Returns to Flushing until the flush or the comparison has ended.
-    void await_job(Flushing flushing) { work_ = std::move(flushing); }
-    /// More pieces have arrived, which an earlier flush to stable storage does not cover.
-    void forget_flush();
-    void begin_delivery(Delivering delivery) { work_ = std::move(delivery); }
-    /// Records that other files were chosen during a delivery. Returns false if it is not Delivering.
-    bool defer_choices();
-    /// Counts a file that has its final name. Returns whether the delivery was waiting only for this one.
-    bool count_placed_file();
-    /// May interrupt Flushing.
-    void begin_relocation(Relocating move) { work_ = std::move(move); }
-    /// Makes it Settled, and returns the work that has ended.
-    Work end_work() { return std::exchange(work_, Settled{}); }
-    [[nodiscard]] const Work& work() const { return work_; }
-    template <typename Kind>
-    [[nodiscard]] bool is() const {
-        return std::holds_alternative<Kind>(work_);
-    }
     /// Are its files made ready before it joins the swarm?
     [[nodiscard]] bool preparing() const { return is<Inspecting>() || is<Copying>() || is<FinishingMove>(); }
-    /// Null unless it is Inspecting.
-    [[nodiscard]] const Inspecting* inspection() const { return std::get_if<Inspecting>(&work_); }
 
     // What it did, of this run and those before.
     [[nodiscard]] std::uint64_t downloaded() const;
@@ -210,12 +132,6 @@ class Torrent {
     void keep_totals();
     /// Idle torrents send no news; while they are not paused their clock runs on.
     [[nodiscard]] std::int64_t seconds_without_news(std::int64_t now) const;
-
-  private:
-    /// Begins work that precedes joining the swarm, and shows the torrent as waiting for its check.
-    void prepare(Work work);
-
-    Work work_;
 };
 
 /// Runs a step of one torrent. What the step throws becomes that torrent's error, and nobody else's.

@@ -52,7 +52,7 @@ bool TorrentCopies::defers_to_copy(Torrent& torrent, const manifest::Manifest* f
         return false;
     }
     torrent.activity.paused = !torrent.record.started;
-    torrent.stand_by();
+    torrent.begin(Standby{});
     standing_by_.insert(torrent.number());
     return true;
 }
@@ -74,7 +74,7 @@ void TorrentCopies::make_way_for(const Torrent& torrent) {
                           parts_.clock());
     joined->activity.rate_down = joined->activity.rate_up = 0;
     joined->activity.peers = joined->activity.seeds = 0;
-    joined->stand_by();
+    joined->begin(Standby{});
     standing_by_.insert(joined->number());
     parts_.traffic.update(*joined);
     parts_.saver.write_soon(*joined);

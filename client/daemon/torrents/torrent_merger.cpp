@@ -125,7 +125,7 @@ void TorrentMerger::extend_manifest(Torrent& torrent, const std::string& manifes
     parts_.store.save_manifest(torrent.number(), all.replace_in_manifest(manifest));
     parts_.saver.write(torrent);
     torrent.has_web_seeds = !all.web_seeds.empty();
-    if (torrent.is<Queued>()) torrent.enqueue({});  // it may hold a copy of the old manifest
+    if (torrent.is<Queued>()) torrent.begin(Queued{});  // it may hold a copy of the old manifest
     if (!torrent.transfer.is_joined()) return;
     const client::TorrentId id = torrent.transfer.id();
     // This also reloads a dormant torrent, and announces at once.

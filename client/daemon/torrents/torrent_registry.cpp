@@ -112,6 +112,7 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     auto torrent = std::make_unique<Torrent>();
     torrent->record = std::move(*record);
     Torrent& inserted = parts_.torrents.insert(std::move(torrent));
+    parts_.engine.add(inserted, parts_.owner);
     // A torrent that fails here stays in the list with its trouble, so that nobody wonders where it went.
     if (inserted.record.removing) return;
     parts_.outcomes.guarded(inserted, [&] {
@@ -230,6 +231,7 @@ AddResult TorrentRegistry::add(const AddRequest& request) {
     if (request.magnet.empty()) torrent->destination.choose(source);
     if (request.own_place && record.is_staged() && !record.may_replace()) parts_.places.require_own(*torrent);
     Torrent& added = parts_.torrents.insert(std::move(torrent));
+    parts_.engine.add(added, parts_.owner);
     // One that joins at once has files that its record tells of.
     const bool waits = !request.first && request.magnet.empty() && parts_.queue.full(added);
     const bool with_others = waits && added_together_ != nullptr;

@@ -85,8 +85,9 @@ std::shared_ptr<client::PromisedSpace::Promise> TorrentStarter::find_room(Torren
         wanted.measure = [&torrent, facts] { return torrent.destination.missing_space(facts); };
     if (torrent.trouble_reason == TroubleReason::kDiskFull) torrent.clear_error();
     try {
-        return space_.reserve(std::move(wanted), record.folder, record.name,
-                              record.first ? "free some space" : "free some space, then 'shoal resume' it");
+        return parts_.engine.space().reserve(
+            std::move(wanted), record.folder, record.name,
+            record.first ? "free some space" : "free some space, then 'shoal resume' it");
     } catch (const client::NoSpaceError& shortage) {
         torrent.clear_error();
         if (!torrent.transfer.is_joined()) torrent.activity.state = State::kDownloading;
@@ -110,7 +111,7 @@ void TorrentStarter::join_in_turn(Torrent& torrent, const std::string& manifest_
     activity.state = complete                 ? State::kFinished
                      : record.is_unverified() ? State::kCheckWaiting
                                               : State::kDownloading;
-    torrent.enqueue(manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string());
+    torrent.begin(Queued{manifest_bytes.size() <= kSmallManifest ? manifest_bytes : std::string()});
     parts_.queue.wait(torrent);
 }
 
@@ -209,10 +210,8 @@ void TorrentStarter::join(Torrent& torrent, const std::string& manifest_bytes, b
     spec.seconds_active = record.seconds_seeding + record.seconds_downloading;
     parts_.settings.set_limits(spec, record.settings);
     copies_.make_way_for(torrent);
-    torrent.transfer.join(parts_.swarm, spec, manifest_bytes.empty() ? nullptr : &facts);
-    parts_.torrents.join(torrent);
-    torrent.transfer.start_check(manifest_bytes, facts);
-    await_check(torrent);
+    parts_.engine.join(torrent, spec, manifest_bytes.empty() ? nullptr : &facts);
+    parts_.engine.check_pieces(torrent, manifest_bytes, facts);
     if (record.started) parts_.queue.joined(torrent, parts_.queue.last_tick());
     torrent.space = std::move(need);
     torrent.joining = torrent.has_metadata && !spec.check;
@@ -254,10 +253,9 @@ void TorrentStarter::inspect(Torrent& torrent, Inspecting inspection) {
             return client::all_set(result.pieces) ? result : all(progress);
         };
     withdraw(torrent);
-    inspection.check = std::make_unique<client::BackgroundCheck>(std::move(work));
-    torrent.begin_inspection(std::move(inspection));
+    parts_.engine.inspect(torrent, std::move(inspection), std::move(work));
+    torrent.show_preparing();
     parts_.queue.joined(torrent, parts_.queue.last_tick());
-    checking_.insert(torrent.number());
 }
 
 void TorrentStarter::leave(Torrent& torrent, bool delete_content) {
@@ -272,7 +270,6 @@ void TorrentStarter::end_run(Torrent& torrent) {
     torrent.space.reset();
     torrent.watch.reset();
     torrent.first_stamps.reset();
-    parts_.torrents.leave(torrent);
     torrent.end_run(parts_.clock());
     torrent.end_work();
     torrent.joining = false;
@@ -286,52 +283,14 @@ void TorrentStarter::forget_pieces(Torrent& torrent) {
     parts_.saver.write_without_pieces(torrent);
 }
 
-bool TorrentStarter::repair_if_damaged(Torrent& torrent) {
-    if (!torrent.record.needs_delivery() || torrent.is<Delivering>() || torrent.is<Relocating>())
-        return false;
-    const auto facts = facts_of(parts_.store, torrent);
-    if (!facts || !torrent.transfer.is_damaged(*facts)) return false;
-    repair(torrent);
-    return true;
-}
-
-void TorrentStarter::repair(Torrent& torrent) {
-    log::warning("an unfinished download changed on disk: downloading the missing pieces again",
-                 {torrent.log_id(), torrent.log_name()});
+void TorrentStarter::rejoin(Torrent& torrent, std::vector<bool> have) {
     end_run(torrent);
-    torrent.record.have = torrent.transfer.leave_damaged().value_or(std::vector<bool>());
+    torrent.record.have = std::move(have);
     torrent.clear_error();
     torrent.reset_activity();
     parts_.traffic.update(torrent);
     parts_.saver.touch_soon(torrent);
     join(torrent);
-}
-
-void TorrentStarter::await_check(const Torrent& torrent) {
-    if (torrent.transfer.check() != nullptr) checking_.insert(torrent.number());
-}
-
-void TorrentStarter::poll_checks(const std::function<void(Torrent&)>& inspected) {
-    using Files = client::Transfer::Files;
-    client::BackgroundCheck::ended_event().take();
-    for (const TorrentNumber number : std::exchange(checking_, {})) {
-        Torrent* const torrent = parts_.torrents.find(number);
-        if (torrent != nullptr && torrent->is<Inspecting>()) {
-            if (torrent->inspection()->check->has_ended())
-                parts_.outcomes.guarded(*torrent, [&] { inspected(*torrent); });
-            else
-                checking_.insert(number);
-            continue;
-        }
-        if (torrent == nullptr || torrent->transfer.check() == nullptr) continue;
-        parts_.outcomes.guarded(*torrent, [&] {
-            const Files files = torrent->is<Relocating>() ? Files::kHashing : torrent->transfer.poll_check();
-            if (files == Files::kHashing) return await_check(*torrent);
-            if (files == Files::kDamaged) return repair(*torrent);
-            parts_.saver.touch(*torrent);
-            if (torrent->is<Flushing>()) torrent->request_flush();
-        });
-    }
 }
 
 void TorrentStarter::begin_update(Torrent& torrent) {
@@ -408,7 +367,8 @@ void TorrentStarter::begin_copy(Torrent& torrent, const manifest::Manifest& fact
                     const client::FileJobs::Stopped& stopped) {
                     *prepared = job([&](const manifest::CreateProgress&) { return !stopped(); });
                 });
-    torrent.begin_copy(prepared);
+    torrent.begin(Copying{prepared});
+    torrent.show_preparing();
 }
 
 void TorrentStarter::copied(Torrent& torrent, const std::exception_ptr& failure) {
@@ -439,13 +399,8 @@ void TorrentStarter::resume_move(Torrent& torrent, const manifest::Manifest& fac
                                 to = record.moving_to](const client::FileJobs::Stopped& stopped) {
         client::finish_move(files, from, to, stopped);
     });
-    torrent.begin_finishing_move();
-}
-
-void TorrentStarter::drop_held_blocks(Torrent& torrent) {
-    log::warning("a torrent's chunk index is wrong: whole pieces are fetched",
-                 {torrent.log_id(), torrent.log_name()});
-    restart(torrent);
+    torrent.begin(FinishingMove{});
+    torrent.show_preparing();
 }
 
 void TorrentStarter::restart(Torrent& torrent) {

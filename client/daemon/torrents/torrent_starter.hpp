@@ -34,22 +34,14 @@ class TorrentStarter {
     void leave(Torrent& torrent, bool delete_content = false);
     /// Leaves the swarm after lost writes, and saves that no piece is known. The next join checks the files.
     void forget_pieces(Torrent& torrent);
-    /// Checks the staged files of an unfinished download. Returns whether it had to repair() them.
-    bool repair_if_damaged(Torrent& torrent);
-    /// Joins again without the pieces that another program has destroyed.
-    void repair(Torrent& torrent);
-    /// Lets poll_checks() take the result of the check of its staged pieces, if it has one.
-    void await_check(const Torrent& torrent);
-    /// @param inspected  is called for each torrent whose inspection has ended
-    void poll_checks(const std::function<void(Torrent&)>& inspected);
+    /// See TorrentOwner::rejoin().
+    void rejoin(Torrent& torrent, std::vector<bool> have);
     /// Downloads the torrent beside the other content in its place, starting from a copy of that.
     void begin_update(Torrent& torrent);
     /// Checks what a user has put at the final path of an unfinished download.
     void look_at_destination(Torrent& torrent);
     /// Joins again, with what the files turn out to hold.
     void restart(Torrent& torrent);
-    /// Joins again with whole pieces only, because blocks of the older version were wrong.
-    void drop_held_blocks(Torrent& torrent);
     /// Lets a torrent that was added by its magnet link go on to the content.
     void take_metadata(Torrent& torrent, const manifest::Manifest& facts, const std::string& manifest_bytes);
     /// Finds the complete torrent with this record's role and one of its labels that a new release should
@@ -70,9 +62,7 @@ class TorrentStarter {
     void resume_move(Torrent& torrent, const manifest::Manifest& facts);
 
     EngineParts& parts_;
-    client::PromisedSpace space_;
     client::FileJobs jobs_;
-    std::set<TorrentNumber> checking_;
     TorrentCopies copies_{parts_, *this};
 };
 

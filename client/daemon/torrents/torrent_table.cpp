@@ -27,7 +27,6 @@ void TorrentTable::erase(const Torrent& torrent) {
         by_hash_.erase(
             std::find_if(first, end, [&](const auto& one) { return one.second == torrent.number(); }));
     }
-    by_swarm_id_.erase(torrent.transfer.id());
     places_.erase(torrent.number());
     torrents_.erase(torrent.number());
 }
@@ -72,11 +71,6 @@ const Torrent& TorrentTable::at(TorrentNumber number) const {
 
 Torrent& TorrentTable::at(TorrentNumber number) {
     return const_cast<Torrent&>(std::as_const(*this).at(number));
-}
-
-Torrent* TorrentTable::of_swarm(client::TorrentId id) {
-    const auto found = by_swarm_id_.find(id);
-    return found == by_swarm_id_.end() ? nullptr : torrents_.at(found->second).get();
 }
 
 std::vector<Torrent*> TorrentTable::copies_of(std::string_view hash) const {

@@ -15,7 +15,7 @@
 
 namespace shoal::daemon {
 
-/// Every torrent of the daemon, by its number, its hashes and the swarm's id. A torrent stays where it is in
+/// Every torrent of the daemon, by its number, its hashes and its path. A torrent stays where it is in
 /// memory until it is erased. Its functions are many because one torrent is looked up by many names, and the
 /// indexes of these names must change together.
 class TorrentTable {
@@ -28,8 +28,6 @@ class TorrentTable {
     /// It may be asked for by these, in hexadecimal digits; a v2 hash counts by its first 40 (BEP 52).
     /// @throws Error if another torrent with that hash has the same role, unless both are releases
     void name_hashes(Torrent& torrent, const std::vector<std::string>& hashes);
-    void join(const Torrent& torrent) { by_swarm_id_[torrent.transfer.id()] = torrent.number(); }
-    void leave(const Torrent& torrent) { by_swarm_id_.erase(torrent.transfer.id()); }
     /// After each change of the folder or the name in its record.
     void place_changed(const Torrent& torrent);
 
@@ -38,7 +36,6 @@ class TorrentTable {
     [[nodiscard]] const Torrent& at(TorrentNumber number) const;
     /// Null: there is none.
     [[nodiscard]] Torrent* find(TorrentNumber number);
-    [[nodiscard]] Torrent* of_swarm(client::TorrentId id);
     /// Returns the copies of a torrent: releases last, and otherwise in the order of their numbers.
     [[nodiscard]] std::vector<Torrent*> copies_of(std::string_view hash) const;
     /// Returns the first of them.
@@ -63,7 +60,6 @@ class TorrentTable {
   private:
     Map torrents_;
     std::unordered_multimap<std::string, TorrentNumber> by_hash_;  ///< 40 digits
-    std::unordered_map<client::TorrentId, TorrentNumber> by_swarm_id_;
     PlaceIndex places_;
 };
 

@@ -294,23 +294,25 @@ class Agent final : public DownloadListener {
         DownloadClaim claim(
             {{setup_.name, std::move(manifest), {}}, replacement_->manifest(), late_hashes_, pushed_},
             download_options(seed_for), *this, &*replacement_);
-        Download download(*swarm_, claim);
-        download.start(Clock::now());
+        Engine engine(*swarm_);
+        Download download(engine, claim);
+        download.start();
         bool asked_for_hashes = false;
         while (!download.over()) {
             if (download.needs_hashes() && !std::exchange(asked_for_hashes, true)) link_.send(NeedsHashes{});
             for (const Event& event : swarm_->wait(std::chrono::milliseconds(200), link_.file_descriptor())) {
-                download.handle(event, Clock::now());
+                engine.handle(event);
                 if (!download.over()) handle(event);
             }
             while (const auto request = link_.receive()) {
                 if (const auto* hashes = std::get_if<Hashes>(&*request))
-                    download.resolve_draft(hashes->pieces, Clock::now());
+                    download.resolve_draft(hashes->pieces);
                 if (const auto* more = std::get_if<Peers>(&*request); more && !download.over())
                     dial(more->peers);
             }
-            if (stop_.requested()) download.interrupt(Clock::now());
-            download.tick(Clock::now());
+            if (stop_.requested()) download.interrupt();
+            engine.poll_checks();
+            download.tick();
         }
         // A failed delivery leaves its work directory, and an interrupted push may have ended only meanwhile.
         clean_up();

@@ -10,89 +10,77 @@
 #include "client/receive/download/download_health.hpp"
 #include "client/receive/download/replaced_files.hpp"
 #include "client/receive/download/saved_download.hpp"
-#include "client/receive/transfer.hpp"
-#include "client/torrent/served_torrent.hpp"
+#include "client/torrent/engine.hpp"
 #include "common/base/error.hpp"
 
 namespace shoal::client {
 
-/// Transfers one torrent to the destination that a DownloadClaim obtains, delivers it, and serves it until
-/// the LingerRule lets it leave. Its owner gives each event of the swarm to handle(), and calls tick() a few
-/// times a second.
-class Download {
+/// Owns the Torrent of a command without a daemon. It lets that join once a DownloadClaim has the
+/// destination, keeps its progress in the staging directory, reports to a listener, and lets it leave when
+/// the LingerRule says so. Call tick() a few times a second, after Engine::poll_checks().
+class Download final : private TorrentOwner {
   public:
-    using TimePoint = std::chrono::steady_clock::time_point;
+    using TimePoint = Engine::TimePoint;
 
     /// @param claim  has not been started, and outlives this object
-    Download(Swarm& swarm, DownloadClaim& claim) : swarm_(swarm), claim_(claim) {}
-    Download(const Download&) = delete;
-    Download& operator=(const Download&) = delete;
+    Download(Engine& engine, DownloadClaim& claim);
 
-    /// These five throw nothing: what goes wrong ends in over() and error().
-    void start(TimePoint now);
-    void handle(const Event& event, TimePoint now);
-    void tick(TimePoint now);
+    /// These four throw nothing: what goes wrong ends in over() and error().
+    void start();
+    void tick();
     /// Supplies the piece hashes of a draft. Nothing is delivered before that.
-    void resolve_draft(const std::string& hashes, TimePoint now);
+    void resolve_draft(const std::string& hashes);
     /// Keeps what is there for the next time, then is over. A finished download just ends.
-    void interrupt(TimePoint now);
+    void interrupt();
 
-    [[nodiscard]] bool over() const { return phase_ == Phase::kOver; }
+    [[nodiscard]] bool over() const { return over_; }
     /// The origin of a draft must finish hashing without waiting for this host's requests.
     [[nodiscard]] bool needs_hashes() const {
-        return content_.lacks_hashes() && (phase_ == Phase::kClaiming || resumed_.needs_hashes);
+        return content_.lacks_hashes() && (torrent_.is<Queued>() || resumed_.needs_hashes);
     }
     /// Once it is over(): why it failed, or nothing.
     [[nodiscard]] const std::optional<Error>& error() const { return error_; }
     /// How it stands now, whenever its next on_progress is due; nothing unless content is being fetched.
-    [[nodiscard]] std::optional<TorrentStatus> status(TimePoint now);
+    [[nodiscard]] std::optional<TorrentStatus> status();
 
   private:
-    /// The phases follow in this order. An error leads to kOver, by way of kStopping if it is growing().
-    enum class Phase {
-        kClaiming,     ///< it waits for another process, or for the hashes of a draft
-        kMetadata,     ///< a magnet link's manifest comes from peers
-        kDownloading,  ///< the content grows in the staging directory, and is saved every few seconds
-        kFlushing,     ///< all pieces are there, but some are not yet stored or verified
-        kSeeding,      ///< the content is at the destination
-        kStopping,     ///< what can be resumed is saved
-        kOver,
-    };
+    void guarded(Torrent& torrent, const std::function<void()>& step) override;
+    void on_event(Torrent& torrent, const Event& event) override;
+    void content_changed(Torrent& torrent, const std::string& seen, bool is_damaged) override;
+    void inspected(Torrent& torrent, Inspecting ended) override;
+    [[nodiscard]] std::shared_ptr<const manifest::Manifest> manifest_of(const Torrent&) const override;
+    void warn(Torrent& /*torrent*/, const std::string& message) override { listener_.on_warning(message); }
+    bool finished(Torrent& /*torrent*/) override { return downloading(); }
+    void deliver(Torrent& torrent) override;
+    void rejoin(Torrent& torrent, const std::optional<std::vector<bool>>& have) override;
 
-    [[nodiscard]] bool growing() const { return phase_ == Phase::kDownloading || phase_ == Phase::kFlushing; }
-    void guarded(TimePoint now, const std::function<void()>& step);
+    [[nodiscard]] bool has_manifest() const { return !content_.source.manifest.empty(); }
+    /// The session writes to the staging directory, whose record is saved every few seconds.
+    [[nodiscard]] bool downloading() const {
+        return torrent_.is<Settled>() && transfer_.is_joined() && has_manifest() && !torrent_.watch;
+    }
+    [[nodiscard]] bool growing() const { return downloading() || torrent_.is<Flushing>(); }
     /// Saves what can be resumed, then is over with this error.
-    void stop_with(const Error& error, TimePoint now);
+    void stop_with(const Error& error);
     void finish();
 
-    /// Enters the phase that the claim's state permits.
-    void follow_claim(TimePoint now);
-    void use_staging(TimePoint now);
-    void use_what_is_in_place(TimePoint now);
+    /// Takes the step that the claim's state permits.
+    void follow_claim();
+    void use_staging();
+    void use_what_is_in_place();
     void require_space();
     /// Joins the swarm with what an earlier run or an older version has.
-    void begin_transfer(TimePoint now);
-    void join_with_pieces(TimePoint now);
-    /// Takes the result of the check of staged pieces, if it has ended.
-    void poll_check(TimePoint now);
-    /// Joins the swarm again without the pieces that another program has destroyed.
-    void repair(TimePoint now, const std::string& what = "a file");
+    void begin_transfer();
+    void join_with_pieces();
     void add_to_swarm(TorrentSpec spec);
-    void serve(TimePoint now);
-    /// Throws Error (kMismatch) if the content has changed.
-    void poll_seeding(TimePoint now);
-    void on_seeding_failed(const TorrentFailed& failure, TimePoint now);
-
-    /// Ignores the events that only a daemon needs.
-    void dispatch(const Event& event, TimePoint now);
     /// Stages all files, because one that was left at the destination has changed.
-    void restage(TimePoint now);
+    void restage();
     /// Returns false if it had to restage().
-    bool deliver(TimePoint now);
-    void on_flushed(TimePoint now);
-    void on_piece_rejected(const PieceRejected& rejected, TimePoint now);
+    bool move_into_place();
+    void serve();
+    void poll_seeding();
     void on_resume_data(const ResumeDataReady& data);
-    void on_failed(const TorrentFailed& failure, TimePoint now);
+    void on_failed(const TorrentFailed& failure);
 
     /// Returns the torrent's status, updates the download's health with it, and warns of failing trackers.
     TorrentStatus read_status(TimePoint now);
@@ -103,14 +91,16 @@ class Download {
     [[noreturn]] void time_out(const TorrentStatus& status) const;
     [[nodiscard]] std::string why_stalled(const TorrentStatus& status) const;
 
-    Swarm& swarm_;
+    Engine& engine_;
+    Swarm& swarm_ = engine_.swarm();
     DownloadClaim& claim_;
     const DownloadOptions& options_ = claim_.options();
     DownloadListener& listener_ = claim_.listener();
     DownloadContent& content_ = claim_.content();
     Destination& destination_ = claim_.destination();
 
-    Phase phase_ = Phase::kClaiming;
+    bool has_begun_ = false;  ///< to download
+    bool over_ = false;
     std::optional<Error> error_;
     TimePoint started_{};
     TimePoint stop_deadline_{};
@@ -122,16 +112,15 @@ class Download {
     bool writes_lost_ = false;       ///< the session may claim pieces that are not stored
     bool metadata_rejected_ = false;
     const bool staged_as_draft_ = content_.lacks_hashes();  ///< a draft names the staging directory
-    std::shared_ptr<PromisedSpace::Promise> space_;
     ResumedPieces resumed_;
 
     ReplacedFiles replaced_;
     DownloadHealth health_;
     LingerRule linger_{options_.goals};
-    std::optional<ServedTorrent> served_;
     std::optional<TimePoint> first_retry_;  ///< of a read that has failed while it was seeding
     WebSeedProber prober_{options_.web_seeds};
-    Transfer transfer_{destination_};
+    Torrent torrent_{destination_};
+    Transfer& transfer_ = torrent_.transfer;
 };
 
 }  // namespace shoal::client

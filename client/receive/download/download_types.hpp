@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,7 +12,6 @@
 #include "client/swarm/card_use.hpp"
 #include "client/swarm/slow_reason.hpp"
 #include "client/swarm/torrent_status.hpp"
-#include "client/torrent/promised_space.hpp"
 #include "client/webseed/web_seed_look.hpp"
 #include "common/net/ip_address.hpp"
 
@@ -44,8 +42,6 @@ struct DownloadOptions {
     bool uses_stores = false;
     /// Content that an earlier run verified and put into place, and that looks as it did, is not read again.
     bool believe_verified = false;
-    /// The downloads that have copies of these options share it.
-    std::shared_ptr<PromisedSpace> space = std::make_shared<PromisedSpace>();
 };
 
 struct DownloadProgress {

@@ -26,20 +26,18 @@ class Get : public DownloadListener {
     Get(const GetQueueOptions& options, GetListener& report, const StopSignal& stop)
         : options_(options), report_(report), stop_(stop) {}
 
-    void begin(Swarm& swarm, TorrentSource source, const DownloadOptions& download_options) {
+    void begin(Engine& engine, TorrentSource source, const DownloadOptions& download_options) {
         content_.name = source.label;
         claim_ = std::make_unique<DownloadClaim>(DownloadContent{std::move(source)}, download_options, *this);
-        download_ = std::make_unique<Download>(swarm, *claim_);
-        download_->start(std::chrono::steady_clock::now());
+        download_ = std::make_unique<Download>(engine, *claim_);
+        download_->start();
     }
-    void drive(const std::vector<Event>& events) {
-        const auto now = std::chrono::steady_clock::now();
-        for (const Event& event : events) download_->handle(event, now);
+    void drive() {
         if (stop_.requested()) {
-            download_->interrupt(now);
+            download_->interrupt();
             if (hook_) hook_->terminate();
         }
-        download_->tick(std::chrono::steady_clock::now());  // an event may have had content read
+        download_->tick();
         if (download_->over()) report_.left(content_);
         if (download_->over() && download_->error()) fail(*download_->error());
         if (!hook_) return;
@@ -52,9 +50,9 @@ class Get : public DownloadListener {
         }
     }
     /// A small blob is done before it tells of its progress, so the sum of all has to ask.
-    void tell_sum(std::chrono::steady_clock::time_point now) {
+    void tell_sum() {
         if (progressed_) return;
-        if (const auto status = download_->status(now)) report_.under_way(content_, *status);
+        if (const auto status = download_->status()) report_.under_way(content_, *status);
     }
     [[nodiscard]] bool over() const { return download_->over() && !hook_; }
     /// In its place, or never to be: what comes now is seeding.
@@ -135,13 +133,13 @@ Error with_torrent(const Error& error, const std::string& torrent) {
 class GetQueue {
   public:
     GetQueue(GetQueueOptions options, Swarm& swarm, GetListener& report, const StopSignal& stop)
-        : options_(std::move(options)), swarm_(swarm), report_(report), stop_(stop) {
+        : options_(std::move(options)), engine_(swarm), report_(report), stop_(stop) {
         if (torrents_.size() != 1) options_.download.believe_verified = true;
     }
 
     std::vector<Error> run() {
         for (begin_some(); !gets_.empty() || next_ < torrents_.size(); begin_some()) {
-            const auto events = swarm_.wait(200ms, stop_.requested() ? -1 : stop_.file_descriptor());
+            const auto events = engine_.swarm().wait(200ms, stop_.requested() ? -1 : stop_.file_descriptor());
             if (options_.on_event)
                 for (const Event& event : events) options_.on_event(event);
             drive(events);
@@ -165,9 +163,11 @@ class GetQueue {
     void drive(const std::vector<Event>& events) {
         if (const auto now = std::chrono::steady_clock::now(); report_.sums_up() && now >= next_sum_) {
             next_sum_ = now + 1s;
-            for (const auto& get : gets_) get->tell_sum(now);
+            for (const auto& get : gets_) get->tell_sum();
         }
-        for (const auto& get : gets_) get->drive(events);
+        for (const Event& event : events) engine_.handle(event);
+        engine_.poll_checks();
+        for (const auto& get : gets_) get->drive();
         std::erase_if(gets_, [this](const auto& get) {
             if (get->over() && get->error())
                 errors_.push_back(torrents_.size() > 1 ? with_torrent(*get->error(), get->name())
@@ -184,7 +184,7 @@ class GetQueue {
             if (torrents_.size() > 1 && is_begun(torrent, source))
                 return report_.warning(content, "was specified more than once");
             auto get = std::make_unique<Get>(options_, report_, stop_);
-            get->begin(swarm_, std::move(source), options_.download);
+            get->begin(engine_, std::move(source), options_.download);
             gets_.push_back(std::move(get));
         } catch (const Error& error) {
             report_.failed(content, error);
@@ -205,7 +205,7 @@ class GetQueue {
     }
     GetQueueOptions options_;
     const std::vector<std::string>& torrents_ = options_.torrents;
-    Swarm& swarm_;
+    Engine engine_;
     GetListener& report_;
     const StopSignal& stop_;
     const std::size_t parallel_ = std::min(options_.parallel, fitting_downloads());

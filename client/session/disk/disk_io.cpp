@@ -92,7 +92,14 @@ class DiskIo final : public Disk {
         unused_slots_.push_back(static_cast<std::uint32_t>(index));
     }
 
-    void tick() override { cache_.expire(); }
+    void tick() override {
+        cache_.expire();
+        constexpr std::chrono::seconds kMaxIdleTime{3};
+        if (const auto now = std::chrono::steady_clock::now(); now >= close_idle_at_) {
+            close_idle_at_ = now + kMaxIdleTime;
+            if (open_files_.has_many()) files_.add([this] { open_files_.close_idle(); });
+        }
+    }
     [[nodiscard]] Traffic traffic() const override { return {received_, sent_}; }
     std::vector<LostWrite> take_lost_writes() override {
         const Lock lock(lost_mutex_);
@@ -311,6 +318,7 @@ class DiskIo final : public Disk {
     Mutex lost_mutex_;
     std::vector<LostWrite> lost_writes_ SHOAL_GUARDED_BY(lost_mutex_);
     OpenFiles open_files_;
+    std::chrono::steady_clock::time_point close_idle_at_;
     std::vector<SlotPointer> slots_;
     std::vector<std::size_t> unused_slots_;
     CheckLine checks_;

@@ -130,6 +130,7 @@ OpenFiles::File OpenFiles::find(Owner owner, int index, bool for_writing) {
     if (found == by_key_.end()) return nullptr;
     if (for_writing && !found->second->file->writable()) return nullptr;
     used_.splice(used_.begin(), used_, found->second);
+    found->second->was_used = true;
     return found->second->file;
 }
 
@@ -172,6 +173,17 @@ void OpenFiles::close_all(Owner owner) {
         used_.erase(entry->second);
         entry = by_key_.erase(entry);
     }
+}
+
+void OpenFiles::close_idle() {
+    const Lock lock(mutex_);
+    while (used_.size() > kKeptIdle && !used_.back().was_used) forget_oldest();
+    for (Entry& entry : used_) entry.was_used = false;
+}
+
+bool OpenFiles::has_many() {
+    const Lock lock(mutex_);
+    return used_.size() > kKeptIdle;
 }
 
 void OpenFiles::forget_oldest() {

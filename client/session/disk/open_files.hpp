@@ -86,6 +86,9 @@ class OpenFiles {
     using File = std::shared_ptr<const OpenFile>;
     using Owner = const void*;
 
+    /// An open file shows a foreign write at the next read, and so the last ones stay open.
+    static constexpr std::size_t kKeptIdle = 16;
+
     void limit(std::size_t count);
 
     /// Null where it is not open, or not for writing though that is wanted.
@@ -96,12 +99,17 @@ class OpenFiles {
     /// The same for writing too. A missing file is created with its directories, unless it had recorded data.
     File create(Owner owner, int index, const WriteTarget& target, OpenFile::OnLoss on_loss);
     void close_all(Owner owner);
+    /// Closes the files that nobody has used since the last call, down to kKeptIdle. That may block.
+    void close_idle();
+    /// Whether close_idle() may find any.
+    [[nodiscard]] bool has_many();
 
   private:
     using Key = std::pair<Owner, int>;
     struct Entry {
         Key key;
         File file;
+        bool was_used = true;  ///< since the last close_idle()
     };
 
     File remember(Owner owner, int index, const File& file);

@@ -651,6 +651,29 @@ TEST_F(EngineSteps, AskForNewsLessOftenWhereThousandsHaveSome) {
     EXPECT_EQ(engine_->view(number).state, TorrentState::kSeeding) << "that is told at once";
 }
 
+TEST_F(EngineSteps, NoticeAnEditAtOnceOnlyInWhatIsBeingSent) {
+    std::vector<TorrentNumber> numbers;
+    for (client::TorrentId id = 1; id <= 40; ++id) {
+        const std::string name = "s" + std::to_string(100 + id);
+        AddRequest request;
+        request.manifest = manifest("one", name);
+        numbers.push_back(engine_->add(request).number);
+        deliver(id, name);
+        engine_->handle(client::ContentMoved{id, downloads_});
+    }
+    engine_->handle(client::ActivityChanged{
+        {{.torrent = 40, .state = client::TorrentActivity::State::kFinished, .rate_up = 1}}});
+    engine_->stop(numbers[0]);
+    for (const char* const name : {"s101", "s139", "s140"})
+        std::ofstream(downloads_ / name / "a", std::ios::app) << "!";
+    engine_->tick();
+    EXPECT_TRUE(is_inspected(numbers[39]));
+    EXPECT_FALSE(is_inspected(numbers[38])) << "idle torrents take turns";
+    engine_->tick();
+    EXPECT_TRUE(is_inspected(numbers[38]));
+    EXPECT_EQ(engine_->view(numbers[0]).state, TorrentState::kStopped);
+}
+
 TEST_F(EngineSteps, LetWhatIsWantedFirstNotWait) {
     for (std::size_t one = 0; one <= JoinQueue::kUnderWay; ++one) add(std::to_string(one));
     AddRequest request;

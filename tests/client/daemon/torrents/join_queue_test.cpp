@@ -23,7 +23,7 @@ class JoinQueueTest : public testing::Test {
     }
     Torrent& add_waiting(TorrentPriority priority = kNormal) {
         Torrent& torrent = add(priority);
-        torrent.enqueue({});
+        torrent.begin(Queued{});
         queue_.wait(torrent);
         return torrent;
     }

@@ -7,7 +7,6 @@
 #include <string>
 
 #include "common/base/error.hpp"
-#include "tests/client/swarm/fake_swarm.hpp"
 
 namespace shoal::daemon {
 namespace {
@@ -47,20 +46,6 @@ TEST_F(TorrentTableTest, AHashNamesOneTorrent) {
     EXPECT_FALSE(table_.find_hash(kV1));
     table_.name_hashes(insert(5), {kV1});
     EXPECT_EQ(table_.find_hash(kV1), 5);
-}
-
-TEST_F(TorrentTableTest, FindsWhoTheSwarmMeansWhileItIsThere) {
-    Torrent& torrent = insert(3);
-    client::FakeSwarm swarm;
-    torrent.transfer.join(swarm, {});
-    const client::TorrentId id = torrent.transfer.id();
-    table_.join(torrent);
-    EXPECT_EQ(table_.of_swarm(id), &torrent);
-    table_.leave(torrent);
-    EXPECT_EQ(table_.of_swarm(id), nullptr);
-    table_.join(torrent);
-    table_.erase(torrent);
-    EXPECT_EQ(table_.of_swarm(id), nullptr);
 }
 
 TEST_F(TorrentTableTest, GoesRound) {

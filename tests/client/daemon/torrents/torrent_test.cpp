@@ -57,7 +57,7 @@ TEST(Torrent, ItsClockRunsWithoutNewsButNotWhilePaused) {
 TEST(Torrent, IsNotFlushedWhileItsContentMoves) {
     Torrent torrent;
     EXPECT_TRUE(torrent.await_flush());
-    torrent.begin_relocation({});
+    torrent.begin(Relocating{});
     EXPECT_FALSE(torrent.await_flush());
     EXPECT_TRUE(std::holds_alternative<Relocating>(torrent.end_work()));
     EXPECT_TRUE(torrent.is<Settled>());
@@ -67,7 +67,7 @@ TEST(Torrent, ADeliveryEndsWithItsLastFileAndRemembersNewChoices) {
     Torrent torrent;
     EXPECT_FALSE(torrent.defer_choices());
     EXPECT_FALSE(torrent.count_placed_file());
-    torrent.begin_delivery({2, false, nullptr});
+    torrent.begin(Delivering{2, false, nullptr});
     EXPECT_TRUE(torrent.defer_choices());
     EXPECT_FALSE(torrent.count_placed_file());
     EXPECT_TRUE(torrent.count_placed_file());

@@ -66,18 +66,20 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     void start() {
         kill(download_, claim_);
         swarm_ = std::make_unique<FakeSwarm>();
+        engine_ = std::make_unique<Engine>(*swarm_, [this] { return now_; });
         TorrentSource source;
         source.label = "show.torrent";
         source.manifest = manifest_;
         source.magnet = magnet_;
         claim_ = std::make_unique<DownloadClaim>(DownloadContent{source}, options_, *this);
-        download_ = std::make_unique<Download>(*swarm_, *claim_);
-        download_->start(now_);
+        download_ = std::make_unique<Download>(*engine_, *claim_);
+        download_->start();
     }
-    void say(const Event& event) { download_->handle(event, now_); }
+    void say(const Event& event) { engine_->handle(event); }
     void wait(std::chrono::seconds time) {
         now_ += time;
-        download_->tick(now_);
+        engine_->poll_checks();
+        download_->tick();
     }
     /// The torrent is paused while another thread reads the delivered files.
     void await_check() {
@@ -131,6 +133,7 @@ class DownloadSteps : public ::testing::Test, public DownloadListener {
     DownloadOptions options_;
     Download::TimePoint now_ = Download::TimePoint() + 1h;
     std::unique_ptr<FakeSwarm> swarm_;
+    std::unique_ptr<Engine> engine_;
     std::unique_ptr<DownloadClaim> claim_;
     std::unique_ptr<Download> download_;
     std::uint32_t resumed_ = 0;
@@ -192,7 +195,7 @@ TEST_F(DownloadSteps, LoseNothingWhereverTheProcessIsKilled) {
 TEST_F(DownloadSteps, BelieveASavedDownloadThatNobodyTouched) {
     start();
     receive(torrent(), 'a');
-    download_->interrupt(now_);
+    download_->interrupt();
     EXPECT_THAT(swarm_->calls, ElementsAre("add 1", "pause 1", "flush 1"));
     EXPECT_THAT(swarm_->saves, IsEmpty()) << "before all that is verified is in the files";
     say(Flushed{id()});
@@ -211,13 +214,13 @@ TEST_F(DownloadSteps, ReadASavedDownloadThatSomebodyTouched) {
     start();
     const fs::path file = torrent().spec.folder / "show/a";
     receive(torrent(), 'a');
-    download_->interrupt(now_);
+    download_->interrupt();
     say(Flushed{id()});
     say(ResumeDataReady{id(), {true, false}, "state"});
     write(file, 'x');
     start();
     // The record of a run that ends during the check must not make the piece count as checked.
-    download_->interrupt(now_);
+    download_->interrupt();
     say(Flushed{id()});
     say(ResumeDataReady{id(), {true, false}, "state"});
 
@@ -244,9 +247,9 @@ TEST_F(DownloadSteps, HashATouchedFileAndDownloadNothingAgain) {
     EXPECT_FALSE(result_) << "before the file is hashed";
     ASSERT_TRUE(eventually([&] {
         wait(0s);
-        return swarm_->calls.size() > 2;
+        return swarm_->calls.size() > 1;
     }));
-    EXPECT_THAT(swarm_->calls, ElementsAre("add 1", "flush 1", "flush 1"));
+    EXPECT_THAT(swarm_->calls, ElementsAre("add 1", "flush 1"));
     say(Flushed{id()});
     expect_delivered();
 }
@@ -278,7 +281,7 @@ TEST_F(DownloadSteps, FailIfAFileVanishesAgainAndAgain) {
 
 TEST_F(DownloadSteps, EndInTimeWhereTheSessionDoesNotAnswer) {
     start();
-    download_->interrupt(now_);
+    download_->interrupt();
     wait(1s);
     EXPECT_FALSE(download_->over());
     wait(5s);
@@ -405,7 +408,7 @@ TEST_F(DownloadSteps, KeepWhatIsThereWhereTheDiskIsFull) {
 TEST_F(DownloadSteps, EndWithoutTheSessionWhereThatThrows) {
     start();
     swarm_->on_call = [](const std::string& call) { throw std::runtime_error("no torrent for " + call); };
-    say(Finished{id()});
+    say(TorrentFailed{id(), "", 0, "it has failed"});
     EXPECT_EQ(failure(), ExitCode::kFailed);
     EXPECT_THAT(warnings_, Contains(HasSubstr("no torrent for")));
 }
@@ -476,6 +479,7 @@ class SecondDownload : public DownloadSteps {
     void start_both() {
         start();
         first_swarm_ = std::move(swarm_);
+        first_engine_ = std::move(engine_);
         first_claim_ = std::move(claim_);
         first_ = std::move(download_);
         start();
@@ -484,12 +488,13 @@ class SecondDownload : public DownloadSteps {
         const auto& [first_id, entry] = *first_swarm_->torrents.begin();
         receive(entry, 'a');
         if (options_.files.empty()) receive(entry, 'b');
-        first_->handle(Finished{first_id}, now_);
-        first_->handle(Flushed{first_id}, now_);
+        first_engine_->handle(Finished{first_id});
+        first_engine_->handle(Flushed{first_id});
         result_.reset();
     }
 
     std::unique_ptr<FakeSwarm> first_swarm_;
+    std::unique_ptr<Engine> first_engine_;
     std::unique_ptr<DownloadClaim> first_claim_;
     std::unique_ptr<Download> first_;
 };
@@ -513,7 +518,7 @@ TEST_F(SecondDownload, TimesOutOnlyWhileTheFirstMakesNoProgress) {
     wait(20s);
     TorrentStatus& status = first_swarm_->torrents.begin()->second.status;
     status.downloaded = status.bytes_have = kPiece;
-    first_->tick(now_);
+    first_->tick();
     wait(1s);
     wait(29s);
     EXPECT_FALSE(download_->over());
@@ -553,7 +558,7 @@ TEST_F(SecondDownload, DownloadsOtherFilesAfterTheFirst) {
     finish_first();
     wait(1s);
     EXPECT_FALSE(result_);
-    first_->interrupt(now_);
+    first_->interrupt();
     wait(1s);
     finish();
     expect_delivered();
