@@ -133,9 +133,7 @@ void VersionSwitch::finish() const {
 void resume_switch(const fs::path& live, const StagingFolder* staging) {
     try {
         WorkDirectory work(place_of(live));
-        if (!work.exists() || !work.try_lock()) return;
-        if (staging == nullptr) return work.recover(no_step, log_recovery);
-        work.recover(no_step, log_recovery, staging->content(live.filename()), staging->noted_inode());
+        if (work.exists() && work.try_lock()) work.recover(no_step, log_recovery, staging);
     } catch (const Error& error) {
         log::warning("cannot finish an interrupted update", {{"why", error.what()}});
     }

@@ -143,14 +143,14 @@ void WorkDirectory::store_renames(const UpdatePlan& plan) const {
 }
 
 void WorkDirectory::recover(const std::function<void()>& step,
-                            const std::function<void(const std::string&)>& warn, const fs::path& staged,
-                            std::uint64_t inode) const {
+                            const std::function<void(const std::string&)>& warn,
+                            const StagingFolder* staging) const {
     for (const std::string& name : names_in(path_)) {
         try {
             const UpdatePaths paths = update_paths_in(path_ / name, path_ / name, place_);
-            if (!TreeUpdate::resume(paths, step) && inode != 0 && inode_of(paths.transit) == inode &&
-                is_there(paths.live))
-                rename_to_free_name(paths.transit, staged);
+            if (!TreeUpdate::resume(paths, step) && staging != nullptr && is_there(paths.live) &&
+                staging->is_undelivered(paths.transit, place_.name))
+                rename_to_free_name(paths.transit, staging->content(place_.name));
         } catch (const Error& error) {
             warn(std::string("cannot finish an interrupted update: ") + error.what());
         }

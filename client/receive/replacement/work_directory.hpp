@@ -7,7 +7,7 @@
 
 #include "client/receive/replacement/file_set.hpp"
 #include "client/receive/replacement/place.hpp"
-#include "client/receive/staging/progress_marker.hpp"
+#include "client/receive/staging/staging_folder.hpp"
 #include "client/receive/update/tree_update.hpp"
 #include "common/posix/file_lock.hpp"
 
@@ -61,9 +61,9 @@ class WorkDirectory {
     std::vector<Moved> finish_deliveries(const std::function<void()>& step,
                                          const std::filesystem::path& name = {}) const;
     /// Finishes the renames of deliveries that were killed, and then those deliveries.
-    /// @param staged  gets the tree with this `inode` back, if its renames had not begun
+    /// @param staging  gets its content back, if the renames of that had not begun; may be null
     void recover(const std::function<void()>& step, const std::function<void(const std::string&)>& warn,
-                 const std::filesystem::path& staged = {}, std::uint64_t inode = 0) const;
+                 const StagingFolder* staging = nullptr) const;
 
   private:
     Place place_;

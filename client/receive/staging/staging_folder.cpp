@@ -213,8 +213,14 @@ std::vector<std::string> StagingFolder::noted_files() const {
     return DeliveryNote::load(folder_ / kDelivery).value_or(DeliveryNote()).files;
 }
 
-std::uint64_t StagingFolder::noted_inode() const {
-    return DeliveryNote::load(folder_ / kDelivery).value_or(DeliveryNote()).inode;
+bool StagingFolder::is_undelivered(const fs::path& tree, const std::string& name) const {
+    const auto note = DeliveryNote::load(folder_ / kDelivery);
+    // Once the staged directory is deleted, another one can get its inode number.
+    return note && note->inode != 0 && inode_of(tree) == note->inode && !note->is_done(target_ / name) &&
+           std::ranges::all_of(note->steps, [&](const UpdateStep& step) {
+               return step.kind != UpdateStep::Kind::kIncoming ||
+                      inode_of(text_below(tree, step.path)) == step.inode;
+           });
 }
 
 StagingFolder::Delivery StagingFolder::finish_delivery(const std::string& name) {

@@ -90,8 +90,8 @@ class StagingFolder {
     [[nodiscard]] bool has_begun_delivery() const;
     /// The `files` of the last deliver().
     [[nodiscard]] std::vector<std::string> noted_files() const;
-    /// The inode that content/NAME had then, or 0.
-    [[nodiscard]] std::uint64_t noted_inode() const;
+    /// Whether `tree` is what content/NAME was then, with all that was to be delivered.
+    [[nodiscard]] bool is_undelivered(const std::filesystem::path& tree, const std::string& name) const;
     /// Waits until the content is on stable storage. Throws LostWriteError after deleting damaged files.
     /// @param staying      an existing directory from which the delivery keeps files; may be empty
     /// @param on_progress  is called on another thread while that advances; may be null

@@ -6,7 +6,9 @@
 
 #include "client/content/verified_note.hpp"
 #include "client/receive/replacement/work_directory.hpp"
+#include "client/receive/staging/delivery_note.hpp"
 #include "client/receive/stored_destination.hpp"
+#include "client/receive/update/directories.hpp"
 #include "common/base/error.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -91,7 +93,14 @@ TEST_F(DestinationTest, ARepairKeepsWhatWasWrittenToAStandIn) {
     write(staged("b"), "3");
     destination.allow_repair();
     ASSERT_TRUE(destination.deliver(parsed, {}));
-    write((push_record_of({folder / "to", "show"}) += ".work") / "1.stand-ins.extra/transit/result", "r");
+    const fs::path transit =
+        (push_record_of({folder / "to", "show"}) += ".work") / "1.stand-ins.extra/transit";
+    write(transit / "result", "r");
+    // The file system may give it the inode number of the staged directory, which is deleted by now.
+    const fs::path note_file = destination.staging().folder() / "delivery";
+    DeliveryNote note = DeliveryNote::load(note_file).value_or(DeliveryNote());
+    ASSERT_NE(std::exchange(note.inode, inode_of(transit)), 0u);
+    note.save(note_file);
 
     // The process is killed here, and the next one has the stored record.
     destination.exchange_staging();
