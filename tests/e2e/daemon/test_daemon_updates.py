@@ -212,7 +212,7 @@ class ChangedContent(UpdateTest):
     def test_of_the_only_seed_is_named_by_who_downloads_it(self):
         daemon = self.daemon()
         self.shoal(daemon, "add", self.old_torrent)
-        self.wait_for_state(daemon, 1, "seeding")
+        self.shoal(daemon, "wait", "1")  # until its flush, the next start would read it again
         self.assertEqual(daemon.stop(), 0)
         with open(self.place, "r+b") as file:
             file.seek(5 * MIB)
