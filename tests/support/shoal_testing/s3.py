@@ -136,14 +136,14 @@ class ObjectStore:
             raise _Refusal("SignatureDoesNotMatch")
         return how
 
-    def _etag(self, path):
-        return f'"{self.etags.get(path) or hashlib.md5(self.objects[path]).hexdigest()}"'
+    def _etag(self, path, data):
+        return f'"{self.etags.get(path) or hashlib.md5(data).hexdigest()}"'
 
     def _list(self, handler, bucket, query):
         after = query.get("continuation-token", "").removeprefix("+/=")
         paths = sorted(path for path in self.objects if path.startswith(bucket + query.get("prefix", "")) and path > after)
         page, more = paths[:self.page_size], len(paths) > self.page_size
-        parts = [f"<Contents><Key>{urllib.parse.quote_plus(path.removeprefix(bucket), '/')}</Key><ETag>{self._etag(path)}</ETag>"
+        parts = [f"<Contents><Key>{urllib.parse.quote_plus(path.removeprefix(bucket), '/')}</Key><ETag>{self._etag(path, self.objects[path])}</ETag>"
                  f"<Size>{len(self.objects[path])}</Size></Contents>".replace('"', "&quot;") for path in page]
         parts.append(f"<EncodingType>{query['encoding-type']}</EncodingType><IsTruncated>{str(more).lower()}</IsTruncated>")
         if more:
@@ -151,20 +151,20 @@ class ObjectStore:
         body = self.edit_page(f"<?xml version='1.0'?><ListBucketResult>{''.join(parts)}</ListBucketResult>").encode()
         handler.reply(200, body)
 
-    def _send_head(self, handler, key):
+    def _send_head(self, handler, key, size, etag):
         handler.send_response(200)
         checksums = self.checksums.get(key, {}) if handler.headers.get("x-amz-checksum-mode") == "ENABLED" else {}
-        for name, value in {"Content-Length": len(self.objects[key]), "ETag": self._etag(key), **self.headers.get(key, {}), **checksums}.items():
+        for name, value in {"Content-Length": size, "ETag": etag, **self.headers.get(key, {}), **checksums}.items():
             handler.send_header(name, value)
         handler.end_headers()
 
-    def _send_decompressed(self, handler, key):
+    def _send_decompressed(self, handler, data, etag):
         """Without a length and without ranges."""
         handler.send_response(200)
-        handler.send_header("ETag", self._etag(key))
+        handler.send_header("ETag", etag)
         handler.send_header("Connection", "close")
         handler.end_headers()
-        handler.wfile.write(gzip.decompress(self.objects[key]))
+        handler.wfile.write(gzip.decompress(data))
 
     def _send(self, handler, path, how, query):
         key = urllib.parse.unquote(path)
@@ -176,18 +176,19 @@ class ObjectStore:
         data = self.objects.get(key)
         if data is None:
             raise _Refusal("NoSuchKey", 404)
-        if handler.headers.get("If-None-Match") == self._etag(key):
+        etag = self._etag(key, data)  # a test may replace the object during the answer
+        if handler.headers.get("If-None-Match") == etag:
             handler.send_response(304)
-            handler.send_header("ETag", self._etag(key))
+            handler.send_header("ETag", etag)
             handler.end_headers()
             return
         if handler.command == "HEAD":
-            if handler.headers.get("If-Match", self._etag(key)) != self._etag(key):
+            if handler.headers.get("If-Match", etag) != etag:
                 raise _Refusal("PreconditionFailed", 412)
-            self._send_head(handler, key)
+            self._send_head(handler, key, len(data), etag)
             return
         if self.decompresses and "Content-Encoding" in self.headers.get(key, {}) and "gzip" not in handler.headers.get("Accept-Encoding", ""):
-            self._send_decompressed(handler, key)
+            self._send_decompressed(handler, data, etag)
             return
         is_look = handler.headers.get("Range") == "bytes=0-0"
         faults = self.look_faults if is_look else self.faults
@@ -196,7 +197,6 @@ class ObjectStore:
             self.ranges.append((handler.headers.get("Range"), handler.headers.get("If-Match")))
         if fault and fault != "break":
             raise _Refusal(*fault)
-        etag = self._etag(key)
         if handler.headers.get("If-Match", etag) != etag:
             raise _Refusal("PreconditionFailed", 412)
         begin, end, status = 0, len(data), 200
