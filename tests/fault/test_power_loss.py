@@ -156,6 +156,13 @@ class PowerCuts(WithPrograms):
         scenario, changes = self.scenario("daemon_choose")
         scenario.attempt(len(changes), loss="late")
 
+    def test_files_that_are_chosen_later(self):
+        """The first cut takes part of a piece that a delivered file shares, and the second follows the removal of the staging directory."""
+        scenario, changes = self.scenario("daemon_choose")
+        for call, ending in (("fsync", "/content/set/b.bin"), ("syncfs", "/target")):
+            moments = [int(words[0]) for words in map(str.split, changes) if words[1] == call and words[2].endswith(ending)]
+            scenario.attempt(moments[-1], loss="late")
+
     def test_daemon_move(self):
         self.try_some("daemon_move")
 

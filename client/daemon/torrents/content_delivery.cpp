@@ -196,6 +196,7 @@ void ContentDelivery::file_placed(Torrent& torrent, const client::FilePlaced& pl
     log::info("newly selected files delivered", {torrent.log_id(), torrent.log_name()});
     announce_done(torrent);
     parts_.saver.write(torrent);
+    parts_.staging.flush_state();  // until then, only the staging directory's note tells of the delivery
     StagingPool::drop(torrent);
     if (delivery.choices_changed) choices_changed(torrent);
     parts_.places.watch(torrent);

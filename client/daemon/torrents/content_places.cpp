@@ -121,12 +121,13 @@ bool ContentPlaces::has_all_wanted(const Torrent& torrent) const {
     return all;
 }
 
-bool ContentPlaces::only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts) const {
+bool ContentPlaces::only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts,
+                                     const std::vector<bool>& have) const {
     const TorrentRecord& record = torrent.record;
     if (record.done_at == 0 || record.file_choices.empty() || record.role == TorrentRole::kRelease ||
         source_at(torrent) != nullptr || other_owner(torrent) != nullptr)
         return false;
-    const std::vector<bool> whole = client::whole_files(facts, record.have);
+    const std::vector<bool> whole = client::whole_files(facts, have);
     bool only = true;
     for_each_file(facts, [&](std::uint32_t number, const manifest::FileEntry& file) {
         if (record.wants(number) && record.is_placed(number) && !whole[number] &&

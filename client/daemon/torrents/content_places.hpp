@@ -41,7 +41,8 @@ class ContentPlaces {
     /// Is every file that is wanted verified?
     [[nodiscard]] bool has_all_wanted(const Torrent& torrent) const;
     /// Was some of its files there before, whole, and were others chosen since?
-    [[nodiscard]] bool only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts) const;
+    [[nodiscard]] bool only_lacks_files(const Torrent& torrent, const manifest::Manifest& facts,
+                                        const std::vector<bool>& have) const;
     /// Returns the paths of the wanted files that exist at the destination and are not known to be right.
     [[nodiscard]] std::vector<std::string> doubtful_files(const Torrent& torrent) const;
     /// Returns the files and links that other torrents own at the same destination, relative to that.

@@ -125,6 +125,7 @@ void ContentVerifier::content_touched(Torrent& torrent) {
 
 void ContentVerifier::inspected(Torrent& torrent, const Inspecting& inspection) {
     TorrentRecord& record = torrent.record;
+    const bool lost_power = std::exchange(torrent.lost_power, false);
     parts_.queue.over(torrent);
     torrent.reset_activity();
     client::CheckResult found = inspection.check->take();
@@ -147,12 +148,18 @@ void ContentVerifier::inspected(Torrent& torrent, const Inspecting& inspection) 
     if (!complete && inspection.is_routine)
         record_damage(torrent, torrent.destination.path().string() + " is damaged");
     torrent.watch.reset();
-    if (!complete && torrent.damage.empty() && parts_.places.only_lacks_files(torrent, facts)) {
+    if (!complete && torrent.damage.empty() && parts_.places.only_lacks_files(torrent, facts, record.have)) {
         torrent.destination.accept(false);
         torrent.destination.stage_missing_files(facts, client::whole_files(facts, record.have));
         parts_.saver.write(torrent);  // before anything of them is written
         return starter_.join(torrent, bytes, true);
     }
+    // A delivered file was flushed, but the rest of its first and last piece may be lost.
+    const auto is_elsewhere = [&](std::uint32_t file) { return !record.is_placed(file); };
+    if (!complete && lost_power && record.is_partial() &&
+        parts_.places.only_lacks_files(torrent, facts,
+                                       client::either(record.have, client::pieces_of(facts, is_elsewhere))))
+        return starter_.begin_update(torrent);
     if (!complete || !differs.empty()) return reject(torrent, inspection.change, differs);
     if (!inspection.change.empty())
         log::info("content is the same as before", {torrent.log_id(), torrent.log_name()});

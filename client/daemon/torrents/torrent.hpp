@@ -65,7 +65,8 @@ class Torrent : public client::RecordedDestination<TorrentRecord>, public client
     std::string damage;               ///< see TorrentView
     /// Its record had no ctime, so an edit that restored the modification time would look like damage.
     bool trusted_by_mark = false;
-    std::string last_ban;  ///< describes the last peer that was banned for damaged pieces
+    bool lost_power = false;  ///< and has not been inspected since
+    std::string last_ban;     ///< describes the last peer that was banned for damaged pieces
     /// The watch that noticed a change. It still shows which of the other files are as they were verified.
     std::unique_ptr<client::ContentWatch> last_watch;
     /// Until `watch` starts: the files as they were before they were read, or before other programs could see

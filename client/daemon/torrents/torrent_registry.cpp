@@ -103,7 +103,8 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     auto record = parts_.store.load(number);
     if (!record) return;  // set aside, and logged
     // Transfer::resume() checks the staged files.
-    if (power_failed && !record->is_staged() && !record->have.empty() && may_have_lost(*record)) {
+    const bool lost_power = power_failed && !record->is_staged() && may_have_lost(*record);
+    if (lost_power && !record->have.empty()) {
         log::warning("verifying content again after an unclean shutdown of the host",
                      {{"id", std::to_string(number)}, {"torrent", record->name}});
         record->have.clear();
@@ -111,6 +112,7 @@ void TorrentRegistry::load_one(TorrentNumber number, bool power_failed) {
     }
     auto torrent = std::make_unique<Torrent>();
     torrent->record = std::move(*record);
+    torrent->lost_power = lost_power && torrent->record.is_owned();
     Torrent& inserted = parts_.torrents.insert(std::move(torrent));
     parts_.engine.add(inserted, parts_.owner);
     // A torrent that fails here stays in the list with its trouble, so that nobody wonders where it went.
