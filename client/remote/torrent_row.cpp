@@ -144,7 +144,7 @@ std::string state_text(const TorrentRow& row) {
         case 5:
             return "queued";
         case 4:
-            return row.peers == 0 ? "no peers" : "downloading";
+            return row.peers == 0 && row.done < 1 ? "no peers" : "downloading";
         case 6:
             return "seeding";
         default:

@@ -105,6 +105,7 @@ struct TorrentView : TorrentProperties {
     bool is_private = false;
     bool stalled = false;
     bool check_failed = false;      ///< it was stopped while its files were unverified
+    bool staged = false;            ///< some wanted files are not at their final path yet
     bool delivered = false;         ///< all wanted files are complete and at their final path
     std::uint64_t size = 0;         ///< of all the content
     std::uint64_t size_wanted = 0;  ///< of the files that are to be downloaded

@@ -81,6 +81,11 @@ json number(Enum value) {
     return static_cast<int>(value);
 }
 
+/// As with Transmission, the files of a seed are at their final path. Their flush can take long.
+TorrentState shown_state(const TorrentView& view) {
+    return view.state == TorrentState::kSeeding && view.staged ? TorrentState::kDownloading : view.state;
+}
+
 int peer_limit(FieldSource& s) {
     const int own = s.view().settings.peer_limit;
     return own > 0 ? own : s.engine().session().peer_limit_per_torrent;
@@ -213,7 +218,7 @@ const std::unordered_map<std::string_view, Getter>& getters() {
         {"shoalSource", [](FieldSource& s) -> json { return s.view().role == TorrentRole::kSource; }},
         {"sizeWhenDone", [](FieldSource& s) -> json { return s.view().size_wanted; }},
         {"startDate", [](FieldSource& s) -> json { return s.view().started_at; }},
-        {"status", [](FieldSource& s) { return number(s.view().state); }},
+        {"status", [](FieldSource& s) { return number(shown_state(s.view())); }},
         {"torrentFile", [](FieldSource& s) -> json { return s.engine().torrent_file(s.view().number); }},
         {"totalSize", [](FieldSource& s) -> json { return s.view().size; }},
         {"trackerList", [](FieldSource& s) -> json { return tracker_list_text(s.trackers()); }},

@@ -76,6 +76,7 @@ TorrentView TorrentViews::view(TorrentNumber number) const {
     }
     view.has_metadata = torrent.has_metadata;
     view.is_private = torrent.is_private;
+    view.staged = torrent.record.needs_delivery();
     view.delivered = torrent.is_delivered();
     view.size = torrent.size;
     view.size_wanted = activity.wanted;

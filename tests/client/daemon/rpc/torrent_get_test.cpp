@@ -107,6 +107,16 @@ TEST(TorrentGet, LooksForWhatSetsThePaceOnlyWhenAsked) {
         json::parse(R"([{"shoalSlow":{"cause":"link","why":"receives at its limit"}},{"shoalSlow":null}])"));
 }
 
+TEST(TorrentGet, ShowsASeedOnlyOnceItsFilesAreAtTheirFinalPath) {
+    FakeEngine engine;
+    TorrentView& view = engine.insert(1, "one").view;
+    view.state = TorrentState::kSeeding;
+    view.staged = true;
+    EXPECT_EQ(get(engine, {{"fields", {"status"}}}), json::parse(R"([{"status":4}])"));
+    view.staged = false;
+    EXPECT_EQ(get(engine, {{"fields", {"status"}}}), json::parse(R"([{"status":6}])"));
+}
+
 TEST(TorrentGet, WritesATableWithItsHead) {
     FakeEngine engine;
     engine.insert(1, "one");

@@ -173,7 +173,9 @@ TEST_F(EngineSteps, LeadCompleteContentToItsName) {
     deliver(1);
     EXPECT_TRUE(std::filesystem::exists(downloads_ / "show/a"));
     EXPECT_EQ(engine_->view(number).done_at, 0) << "the swarm does not know the new place yet";
+    EXPECT_TRUE(engine_->view(number).staged);
     engine_->handle(client::ContentMoved{1, downloads_});
+    EXPECT_FALSE(engine_->view(number).staged);
     EXPECT_EQ(engine_->view(number).done_at, 1'800'000'000);
 }
 
