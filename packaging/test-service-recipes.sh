@@ -76,6 +76,9 @@ mkdir "$work/model"
 cp -a --reflink=auto "$system" "$root"
 echo gpu1 >"$root/etc/hostname"
 install "$bin/shoal" "$root/usr/bin/"
+# As after packaging/install-toolchain.sh, the system has the libstdc++ of the compiler that built the program.
+cp "$(ldd "$bin/shoal" | awk '/libstdc/ { print $3 }')" "$root/usr/local/lib/libstdc++.so.6"
+ldconfig -r "$root" 2>/dev/null
 install -m 644 "$repo/packaging/shoal.service" "$repo"/packaging/debian/shoal-fleet-file.* "$root/lib/systemd/system/"
 install -D -m 644 "$repo/packaging/debian/shoal.fleet.conf" "$root/lib/systemd/system/shoal.service.d/fleet.conf"
 install -D -m 644 "$repo/examples/shoal-daemon.toml" "$root/etc/shoal/daemon.toml"
