@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import sqlite3
+import time
 import unittest
 
 from client_support import random_file
@@ -134,6 +135,19 @@ class Daemons(StateCase):
         self.assertTrue((self.folder / "content/weights").exists())
         self.restart_with(self.fleet)
         self.assertEqual(self.names(), ["weights"])
+
+
+class FirstFleetFile(StateCase):
+    def test_the_daemon_waits_until_the_package_has_made_it_readable(self):
+        hidden = self.installed.rename(self.installed.with_suffix(".new"))
+        hidden.chmod(0)
+        self.prefix += [tool("setpriv"), "--bounding-set=-dac_override,-dac_read_search"]
+        daemon = self.service(Daemon, "state", self.folder / "content")
+        hidden.rename(self.installed)
+        daemon.wait_for("stopping")
+        time.sleep(0.3)  # it would have read the file by then
+        self.installed.chmod(0o600)
+        daemon.wait_for(r"closed to outsiders[\s\S]*control port")
 
 
 class Mirrors(MirrorSite):
