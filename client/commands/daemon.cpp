@@ -251,7 +251,7 @@ bool run_until_restart(const DaemonCommandOptions& command, const StopSignal& st
         return restart;
     };
     daemon::Daemon(std::move(options), [&fleet] { return reloaded_options(fleet); }).run(stop);
-    // The package corrects the mode of a copied fleet file only a moment after that has appeared.
+    // The package corrects the mode of a copied fleet file a moment after the file has appeared.
     const auto is_unreadable = [&] { return ::access(fleet.path().c_str(), R_OK) != 0 && errno == EACCES; };
     for (int polls = 0; restart && polls < 150 && is_unreadable(); ++polls)
         if (stop.wait_for(std::chrono::milliseconds(20))) break;

@@ -108,7 +108,7 @@ bool in_state(const TorrentRow& row, const std::string& word) {
     if (word == "replaced") return is_replaced(row);
     if (error || is_replaced(row)) return false;
     if (word == "downloading") return row.status == 4;
-    if (word == "no-peers") return row.status == 4 && row.peers == 0 && row.done < 1;
+    if (word == "no-peers") return state_text(row) == "no peers";
     if (word == "seeding") return row.status == 6;
     if (word == "paused") return row.status == 0 && !row.finished;
     if (word == "finished") return row.status == 0 && row.finished;
