@@ -83,7 +83,9 @@ class ByGet(MagnetTest):
     def test_a_v2_magnet_goes_on_after_a_kill(self):
         torrent, address, shown = self.torrent("v2")
         target = self.folder / "target"
-        first = self.start(*self.get_args(shown["magnet"], target, "--peer", self.withholding_seed(torrent, self.content, pieces=8).address))
+        # A host asks for a file's layer only if the peer has a piece of that file, so this seed must not ration its pieces.
+        seed = self.withholding_seed(torrent, self.content, "--profile", "internet", pieces=8)
+        first = self.start(*self.get_args(shown["magnet"], target, "--peer", seed.address))
         wait_until(lambda: list(target.glob(".shoal-*/manifest")) and
                    b"12:piece layers" in next(target.glob(".shoal-*/manifest")).read_bytes(), "the piece layers are kept")
         first.kill()
