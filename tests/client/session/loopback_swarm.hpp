@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -42,7 +43,7 @@ class LoopbackHost {
         using Pack = lt::settings_pack;
         const std::string address = address_of(number);
         Pack pack;
-        pack.set_str(Pack::listen_interfaces, address + ":0");
+        pack.set_str(Pack::listen_interfaces, address + ":" + std::to_string(reserve_port()));
         pack.set_str(Pack::user_agent, address);
         pack.set_bool(Pack::enable_dht, false);
         pack.set_bool(Pack::enable_lsd, false);
@@ -97,6 +98,15 @@ class LoopbackHost {
 
   private:
     static std::string address_of(int number) { return "127.7.0." + std::to_string(number); }
+
+    /// A port that no other host gets. Outgoing connections all come from 127.0.0.1, so libtorrent would take
+    /// two hosts with the same port for one peer, and refuse the second.
+    static std::uint16_t reserve_port() {
+        static boost::asio::io_context context;
+        static std::vector<lt::tcp::socket> reserved;
+        const lt::tcp::endpoint unused_address(lt::make_address("127.7.1.1"), 0);
+        return reserved.emplace_back(context, unused_address).local_endpoint().port();
+    }
 };
 
 /// What they fetch, and where.
