@@ -12,6 +12,7 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 
 option(SHOAL_WERROR "Treat compiler warnings as errors (CI does; a user's build need not)" OFF)
 option(SHOAL_BUILD_TESTS "Build the tests and what the benchmarks need" ON)
+option(SHOAL_BUILD_LONG_TESTS "Also build the test programs whose tests have the label long" ON)
 set(SHOAL_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined or thread")
 
 set(CMAKE_CXX_STANDARD 23)

@@ -4,7 +4,8 @@
 #   packaging/install-deps.sh --archive also curl, which packaging/build-archive.sh packs
 #   packaging/install-deps.sh --quickstart also aria2, which examples/quickstart.sh runs
 #   packaging/install-deps.sh --bootstrap [PACKAGE...] only what creates another Debian system, and these packages
-#   packaging/install-deps.sh --tests   also what the tests need (other clients, network namespaces)
+#   packaging/install-deps.sh --short-tests also what the tests without the label `long` need
+#   packaging/install-deps.sh --tests   also what all tests need (other clients, linters)
 #   packaging/install-deps.sh --bench   also what the benches need (more clients to race against)
 #   packaging/install-deps.sh --browser also what tests/browser/run.sh needs
 #   packaging/install-deps.sh --interop also Node.js and npm, for webtorrent in tests/interop/matrix.py
@@ -19,14 +20,13 @@ set -euo pipefail
 build=(g++ cmake make ninja-build ccache
     libtorrent-rasterbar-dev libboost-dev libssl-dev libcli11-dev libtomlplusplus-dev libxxhash-dev libsqlite3-dev libsqlitecpp-dev
     libhiredis-dev nlohmann-json3-dev libspdlog-dev libfmt-dev libcurl4-openssl-dev zlib1g-dev libexpat1-dev)
-tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema mypy prometheus iproute2 procps openssl ca-certificates curl systemd
-    git jq tzdata shellcheck pyflakes3 openssh-server openssh-client
-    aria2 transmission-cli transmission-daemon qbittorrent-nox rtorrent deluged opentracker
-    sudo nftables strace e2fsprogs xfsprogs btrfs-progs docker-registry skopeo podman
-    ffmpeg minisign casync rsync bindfs python3-fusepy python3-pip python3-setuptools python3-wheel
-    nginx-light librsvg2-bin gnuplot-nox redis-server groff-base mandoc zsh fish)
+short_tests=(libgtest-dev libgmock-dev python3 python3-yaml python3-jsonschema iproute2 procps openssl ca-certificates curl systemd
+    git jq tzdata openssh-server openssh-client aria2 transmission-cli sudo nftables strace e2fsprogs docker-registry skopeo podman
+    minisign rsync bindfs redis-server groff-base mandoc zsh fish)
 # Docker's own packages conflict with Debian's.
-command -v containerd >/dev/null || tests+=(containerd)
+command -v containerd >/dev/null || short_tests+=(containerd)
+tests=("${short_tests[@]}" mypy shellcheck pyflakes3 prometheus transmission-daemon qbittorrent-nox rtorrent deluged opentracker
+    xfsprogs btrfs-progs ffmpeg casync python3-fusepy python3-pip python3-setuptools python3-wheel nginx-light librsvg2-bin gnuplot-nox)
 command -v dockerd >/dev/null || tests+=(docker.io)
 # From Debian 13 on, the client is a package of its own.
 command -v docker >/dev/null || grep -qx VERSION_CODENAME=bookworm /etc/os-release || tests+=(docker-cli)
@@ -47,6 +47,7 @@ case "${1:-}" in
     --archive) wanted+=(curl) ;;
     --quickstart) wanted+=(aria2 ca-certificates) ;; # aria2 prints an error without certificates
     --bootstrap) wanted=(mmdebstrap debian-archive-keyring "${@:2}") ;;
+    --short-tests) wanted+=("${short_tests[@]}") ;;
     --tests) wanted+=("${tests[@]}") ;;
     --browser) wanted+=("${tests[@]}" "${browser[@]}") ;;
     --interop) wanted+=("${tests[@]}" "${interop[@]}") ;;
@@ -57,7 +58,7 @@ case "${1:-}" in
     --roles) wanted=("${packages[@]}" "${roles[@]}") ;;
     --release | --arm64) wanted+=("${packages[@]}" "${release[@]}") ;;
     --ci) wanted+=("${tests[@]}" "${ci[@]}") ;;
-    *) echo "usage: $0 [--archive|--quickstart|--bootstrap|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
+    *) echo "usage: $0 [--archive|--quickstart|--bootstrap|--short-tests|--tests|--bench|--browser|--interop|--kubernetes|--packages|--images|--roles|--release|--ci]" >&2; exit 2 ;;
 esac
 
 give_up() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the README's two commands, examples/quickstart.sh and tests/run.sh (with --all), in a newly bootstrapped Debian system. Needs root and micromamba.
+# Runs the README's two commands, examples/quickstart.sh and tests/run.sh, and then the long tests in a newly bootstrapped Debian system. Needs root and micromamba.
 #   packaging/test-on-debian.sh [--release NAME] [--reuse] [--install | -- COMMAND...]
 # NAME is trixie (Debian 13, the default), bookworm (Debian 12), forky (Debian testing) or experimental (Debian 13 with libtorrent 2.1). The system is kept in build/debian-NAME.
 # On forky, only the unit tests follow the quickstart, and the flags are those of a release archive.
@@ -79,5 +79,6 @@ elif [ "$release" = "$archive_suite" ]; then
 else
     copy_tree "$root/root/shoal"
     timed examples/quickstart.sh
-    timed tests/run.sh --all
+    timed tests/run.sh
+    timed tests/run.sh -L long
 fi

@@ -34,6 +34,19 @@ function(shoal_unit_test name)
   gtest_discover_tests(${name} TEST_PREFIX "unit." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS unit TIMEOUT ${SHOAL_TEST_TIMEOUT})
 endfunction()
 
+# shoal_socket_test(NAME LIBRARIES lib... SOURCES file...): the same for tests that use sockets on loopback. They take long to compile.
+function(shoal_socket_test name)
+  cmake_parse_arguments(arg "" "" "LIBRARIES;SOURCES" ${ARGN})
+  add_executable(${name} ${arg_SOURCES})
+  target_link_libraries(${name} PRIVATE ${arg_LIBRARIES} GTest::gmock GTest::gtest_main shoal_warnings)
+  if(SHOAL_BUILD_LONG_TESTS)
+    gtest_discover_tests(${name} TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT}
+      PROPERTIES LABELS e2e LABELS long TIMEOUT ${SHOAL_TEST_TIMEOUT})
+  else()
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+endfunction()
+
 # Each Python test is a process. Debian's interpreter starts in a third of the time that a wrapper such as pyenv's needs.
 find_program(SHOAL_PYTHON python3 HINTS /usr/bin)
 if(NOT SHOAL_PYTHON)

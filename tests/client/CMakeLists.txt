@@ -23,47 +23,43 @@ shoal_unit_test(policy_tests
     policy/supplier_rates_test.cpp
     policy/zone_member_test.cpp)
 
-# Sockets on loopback, so not a unit test.
-add_executable(policy_plugin_tests
-  session/fanout/leecher_peer_test.cpp
-  session/fanout/policy_plugin_test.cpp
-  session/fanout/receive_window_test.cpp
-  session/fanout/torrent_policy_test.cpp
-  session/fanout/zone_peer_test.cpp
-  session/internals/connection_state_test.cpp
-  session/internals/dial_now_test.cpp
-  session/interop/added_places_test.cpp
-  session/interop/request_limits_test.cpp
-  session/interop/torrent_dialler_test.cpp
-  session/interop/transmission_nudge_test.cpp
-  session/interop/udp_receive_buffer_test.cpp
-  session/interop/utp_refusal_test.cpp
-  session/interop/utp_window_test.cpp
-  session/membership/member_check_test.cpp
-  session/membership/member_proof_test.cpp
-  session/membership/tracker_urls_test.cpp
-  session/plugin_order_test.cpp
-  session/stripes/stripes_test.cpp
-  session/torrent/network_thread_test.cpp
-  session/small_torrents/one_piece_peer_test.cpp
-  session/small_torrents/passive_close_test.cpp
-  session/transport/crossed_connections_test.cpp
-  session/transport/no_delay_test.cpp
-  session/transport/own_address_test.cpp
-  session/transport/plain_handshake_test.cpp)
+shoal_socket_test(policy_plugin_tests
+  LIBRARIES shoal_session shoal_session_plugins
+  SOURCES
+    session/fanout/leecher_peer_test.cpp
+    session/fanout/policy_plugin_test.cpp
+    session/fanout/receive_window_test.cpp
+    session/fanout/torrent_policy_test.cpp
+    session/fanout/zone_peer_test.cpp
+    session/internals/connection_state_test.cpp
+    session/internals/dial_now_test.cpp
+    session/interop/added_places_test.cpp
+    session/interop/request_limits_test.cpp
+    session/interop/torrent_dialler_test.cpp
+    session/interop/transmission_nudge_test.cpp
+    session/interop/udp_receive_buffer_test.cpp
+    session/interop/utp_refusal_test.cpp
+    session/interop/utp_window_test.cpp
+    session/membership/member_check_test.cpp
+    session/membership/member_proof_test.cpp
+    session/membership/tracker_urls_test.cpp
+    session/plugin_order_test.cpp
+    session/stripes/stripes_test.cpp
+    session/torrent/network_thread_test.cpp
+    session/small_torrents/one_piece_peer_test.cpp
+    session/small_torrents/passive_close_test.cpp
+    session/transport/crossed_connections_test.cpp
+    session/transport/no_delay_test.cpp
+    session/transport/own_address_test.cpp
+    session/transport/plain_handshake_test.cpp)
 # It reads the private lists of plugins, in classes whose type information libtorrent hides.
 set_source_files_properties(session/plugin_order_test.cpp PROPERTIES COMPILE_OPTIONS "-fno-access-control;-fno-sanitize=vptr" SKIP_PRECOMPILE_HEADERS ON)
-target_link_libraries(policy_plugin_tests
-  PRIVATE shoal_session shoal_session_plugins GTest::gmock GTest::gtest_main shoal_warnings)
-gtest_discover_tests(policy_plugin_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
 
-# Sockets on loopback too.
-add_executable(swarm_engine_tests
-  daemon/torrents/swarm_engine_place_test.cpp
-  daemon/torrents/swarm_engine_test.cpp)
-target_link_libraries(swarm_engine_tests
-  PRIVATE shoal_swarm_engine shoal_common GTest::gmock GTest::gtest_main shoal_warnings)
-gtest_discover_tests(swarm_engine_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
+shoal_socket_test(swarm_engine_tests
+  LIBRARIES shoal_swarm_engine shoal_common
+  SOURCES
+    daemon/torrents/swarm_engine_place_test.cpp
+    daemon/torrents/swarm_engine_test.cpp)
 
 shoal_unit_test(daemon_tests
   LIBRARIES shoal_daemon SQLiteCpp nlohmann_json::nlohmann_json

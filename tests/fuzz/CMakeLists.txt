@@ -9,11 +9,8 @@ shoal_unit_test(fuzz_tests LIBRARIES ${libraries} SOURCES ${readers} readers_tes
 set(corpus "SHOAL_FUZZ_CORPUS=\"${CMAKE_CURRENT_SOURCE_DIR}/corpus\"")
 target_compile_definitions(fuzz_tests PRIVATE ${corpus} SHOAL_FUZZ_READERS=all_readers SHOAL_FUZZ_CHANGES=4000)
 
-# Sockets on loopback, so not a unit test.
-add_executable(fuzz_session_tests session_readers.cpp require.cpp bencode_change.cpp readers_test.cpp)
+shoal_socket_test(fuzz_session_tests LIBRARIES ${libraries} SOURCES session_readers.cpp require.cpp bencode_change.cpp readers_test.cpp)
 target_compile_definitions(fuzz_session_tests PRIVATE ${corpus} SHOAL_FUZZ_READERS=session_readers SHOAL_FUZZ_CHANGES=1000)
-target_link_libraries(fuzz_session_tests PRIVATE ${libraries} GTest::gtest_main shoal_warnings)
-gtest_discover_tests(fuzz_session_tests TEST_PREFIX "e2e." DISCOVERY_TIMEOUT ${SHOAL_TEST_TIMEOUT} PROPERTIES LABELS e2e TIMEOUT ${SHOAL_TEST_TIMEOUT})
 
 # libFuzzer clears and reads a counter for each edge of its program after each input, which takes longer than most readers do. So each
 # group of readers is a program, and the linker leaves out all code that the group cannot reach, with its counters.
