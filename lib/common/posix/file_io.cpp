@@ -29,9 +29,7 @@ std::string temporary_name(const std::filesystem::path& path) {
     return (path.parent_path() / fmt::format("{}.{}.tmp", name_to_grow_under(path), ::getpid())).string();
 }
 
-}  // namespace
-
-std::string read_file(const std::filesystem::path& path, std::size_t max_bytes) {
+std::string read_once(const std::filesystem::path& path, std::size_t max_bytes) {
     const bool standard_input = path == "-";
     const std::string name = standard_input ? "standard input" : path.string();
     FileDescriptor file(standard_input ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
@@ -49,6 +47,20 @@ std::string read_file(const std::filesystem::path& path, std::size_t max_bytes) 
         if (content.size() > max_bytes) {
             throw Error(ExitCode::kFileSystem, name,
                         fmt::format("the file is larger than {}", format_size(max_bytes)), "check the path");
+        }
+    }
+}
+
+}  // namespace
+
+std::string read_file(const std::filesystem::path& path, std::size_t max_bytes) {
+    for (int tries_left = 10;; --tries_left) {
+        try {
+            return read_once(path, max_bytes);
+        } catch (const Error& failure) {
+            // While a rename replaces the file, FUSE can answer ENOENT, and NFS answers ESTALE.
+            const bool replaced = failure.error_number() == ENOENT || failure.error_number() == ESTALE;
+            if (!replaced || tries_left == 0 || ::access(path.c_str(), F_OK) != 0) throw;
         }
     }
 }

@@ -48,6 +48,21 @@ class WithoutLinks(FileSystemTest):
         self.assertEqual([tree(self.folder / name) for name in ("first", "second")], [tree(content.parent)] * 2)
 
 
+class ReplacedByAnotherHost(FileSystemTest):
+    """strace makes a call fail as it can on FUSE and NFS, while a rename replaces the file."""
+
+    def test_a_file_is_read_again_but_not_without_end(self):
+        content = self.folder / "content"
+        random_file(content, 1000, 0)
+        torrent = self.make_torrent(content)
+        show = (program("torrentgen"), "show", torrent)
+        for fault, message in (("openat:error=ENOENT", "No such file"), ("read:error=ESTALE", "Stale file handle")):
+            with self.subTest(fault):
+                failing = (tool("strace"), "-o", "/dev/null", "-E", "LSAN_OPTIONS=detect_leaks=0", "-P", torrent, "-e")
+                self.assertEqual(run([*failing, f"inject={fault}:when=1..2", *show], check=True).stdout, run(show).stdout)
+                self.assertIn(message, run([*failing, f"inject={fault}", *show]).stderr)
+
+
 class Fuse(FileSystemTest):
     def setUp(self):
         super().setUp()
