@@ -33,8 +33,7 @@ class Upgrade(ClusterTest):
         RELEASED.mkdir()
         command("git", "-c", "safe.directory=*", "-C", ROOT, "archive", "-o", KUBE / "released.tar", RELEASE_COMMIT, "packaging", "examples")
         command("tar", "-xf", KUBE / "released.tar", "-C", RELEASED)
-        command(f"{os.environ['SHOAL_RELEASED_BIN']}/shoal", "portable", "-o", RELEASED / "shoal.tar.gz")
-        command(RELEASED / "packaging/image/build-images.sh", "--archive", RELEASED / "shoal.tar.gz", "--out", RELEASED)
+        command(RELEASED / "packaging/image/build-images.sh", "--for-tests", os.environ["SHOAL_RELEASED_BIN"], "--out", RELEASED)
         push_shoal(RELEASED / "images", "registry.example/released")
         provide_tracker_volume()
 
