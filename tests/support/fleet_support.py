@@ -11,10 +11,18 @@ from shoal_testing.fleet_keys import derived
 from shoal_testing.network import Network
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.programs import Daemon, Tracker
-from shoal_testing.tools import program
+from shoal_testing.tools import program, tool
 from shoal_testing.web import WebClient
 
 REFUSED_PEER = "refused a peer that is not a member"
+
+
+def with_etc(etc):
+    """The prefix of a command that sees the directory `etc` as /etc."""
+    if not etc.exists():
+        (etc / "shoal").mkdir(parents=True)
+        shutil.copy("/etc/ld.so.cache", etc)  # GCC 16's libstdc++ may be outside the default directories.
+    return [tool("unshare"), "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', etc]
 
 
 class FleetCase(ProgramTest):

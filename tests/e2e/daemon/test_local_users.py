@@ -3,9 +3,11 @@
 import json
 import os
 import pathlib
+import shutil
 import struct
 import sys
 import unittest
+from unittest import mock
 
 from channel_support import FollowingCase, Machine
 from shoal_testing.case import ProgramTest
@@ -26,6 +28,11 @@ class UsersCase(ProgramTest):
     def setUp(self):
         super().setUp()
         self.folder.chmod(0o755)
+        # The checkout may be in a directory that only root can enter.
+        installed = shutil.copytree(MODULE, self.folder / "installed")
+        for name in ("shoal", "shoal-tracker", "torrentgen"):
+            shutil.copy(program(name), installed)
+        self.enterContext(mock.patch.dict(os.environ, SHOAL_BIN=str(installed)))
         accounts = "".join(f"{name}:x:{number}:100::/:{'/usr/sbin/nologin' if name == 'service' else '/bin/sh'}\n" for name, number in USERS.items())
         for name, text in (("passwd", accounts), ("group", "users:x:100:\nstaff:x:50:cat\n")):
             run([tool("mount"), "--bind", self.write(name, text, 0o644), f"/etc/{name}"], check=True)
@@ -35,7 +42,8 @@ class UsersCase(ProgramTest):
             os.chown(self.folder / name, number, 100)
 
     def as_user(self, user):
-        return [tool("setpriv"), f"--reuid={user}", "--regid=users", "--init-groups", "env", f"HOME={self.folder / user}", f"PYTHONPATH={MODULE}"]
+        return [tool("setpriv"), f"--reuid={user}", "--regid=users", "--init-groups", "env", f"HOME={self.folder / user}",
+                f"PYTHONPATH={self.folder / 'installed'}"]
 
     def run_as(self, user, *words, code=0):
         done = run([*self.as_user(user), *words], cwd=self.folder)

@@ -8,7 +8,7 @@ import time
 import unittest
 
 from client_support import random_file
-from fleet_support import FleetCase
+from fleet_support import FleetCase, with_etc
 from mirror_site import MirrorSite
 from shoal_testing import namespaces
 from shoal_testing.case import ProgramTest
@@ -30,8 +30,7 @@ class StateCase(FleetCase):
     def setUp(self):
         super().setUp()
         self.installed = self.folder / "etc/shoal/fleet.toml"
-        self.installed.parent.mkdir(parents=True)
-        self.prefix = [tool("unshare"), "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', self.folder / "etc"]
+        self.prefix = with_etc(self.folder / "etc")
         self.install(self.fleet)
 
     def install(self, fleet):

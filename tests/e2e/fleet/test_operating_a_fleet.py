@@ -8,11 +8,11 @@ import shutil
 import unittest
 
 from client_support import random_file
-from fleet_support import REFUSED_PEER, FleetCase, derived
+from fleet_support import REFUSED_PEER, FleetCase, derived, with_etc
 from shoal_testing.clients import aria2
 from shoal_testing.processes import run, wait_until
 from shoal_testing.programs import Daemon, Tracker
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program
 from shoal_testing.web import WebClient, bearer
 
 USAGE = 2
@@ -23,9 +23,7 @@ ANY_HASH = "ab" * 20
 
 class FirstRelease(FleetCase):
     def with_own_etc(self, host):
-        etc = self.folder / f"etc{host.number}"
-        (etc / "shoal").mkdir(parents=True, exist_ok=True)
-        return [tool("unshare"), "--mount", "sh", "-c", 'mount --bind "$0" /etc && exec "$@"', etc]
+        return with_etc(self.folder / f"etc{host.number}")
 
     def service(self, host, kind, *options):
         log = self.folder / f"{host.number}-{kind.__name__}.log"
