@@ -8,6 +8,16 @@
 #include "common/posix/thread_pool.hpp"
 
 namespace shoal::client {
+namespace {
+
+/// An abandoned check uses static objects until it ends. So the pool, which all threads share, is a
+/// thread-local object of the main thread: exit() destroys those before any static one.
+ThreadPool& check_threads = [] -> ThreadPool& {
+    thread_local ThreadPool threads(2, "check");
+    return threads;
+}();
+
+}  // namespace
 
 struct BackgroundCheck::Shared {
     std::atomic<std::uint64_t> bytes_done = 0;
@@ -24,9 +34,7 @@ const WakeEvent& BackgroundCheck::ended_event() {
 }
 
 BackgroundCheck::BackgroundCheck(Work work) : shared_(std::make_shared<Shared>()) {
-    const WakeEvent& event = ended_event();  // it must outlive the threads
-    static ThreadPool threads(2, "check");
-    threads.add([shared = shared_, work = std::move(work), &event] {
+    check_threads.add([shared = shared_, work = std::move(work), &event = ended_event()] {
         if (shared->cancelled) return;
         try {
             shared->result = work([&](const manifest::CreateProgress& done) {

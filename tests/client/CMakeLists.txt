@@ -158,6 +158,7 @@ shoal_unit_test(content_tests
   LIBRARIES shoal_receive
   SOURCES
     receive/reuse/chunk_reuse_test.cpp
+    content/background_check_test.cpp
     content/content_watch_test.cpp
     content/file_jobs_test.cpp
     content/file_selection_test.cpp
