@@ -4,7 +4,7 @@
 tracker    shoal-tracker with 100,000 peers that come and go, and 500 slow or silent connections
 channels   shoal-tracker with 1,000 hosts that follow 50 channels each
 assign     shoal-tracker with 1,000 hosts and 200 channels, one of which is assigned to all hosts and withdrawn again
-torrents   a daemon with 2,000 torrents, of which 200 are downloaded from it at any time
+torrents   a daemon with 2,000 torrents, of which another daemon has 200 in its download queue at any time
 clients    one origin, and 200 `shoal get` side by side that come and go
 turnover   a daemon to which torrents come and go without a pause. A day's worth is 17,280 adds and as many removes: one of each
            every 5 s for 24 hours. The result says how many days' worth were done; give it more minutes where that is less than one
