@@ -17,7 +17,8 @@ mkdir -p "$reports"
 # The sanitizers cannot run these three. LeakSanitizer needs /proc, and a free descriptor at the exit. heaptrack and ASan both replace malloc.
 impossible='Portable.test_transfers_in_an_empty_root_directory|FewDescriptors.test_at_the_end_lose_no_torrent|Idle.test_whose_the_memory_is'
 failed=0
-ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:log_path=$reports/report \
+# To return memory to the system, ASan reads the clock inside malloc. That deadlocks with a preloaded clock, which calls dlsym and so malloc.
+ASAN_OPTIONS=allocator_release_to_os_interval_ms=-1:detect_stack_use_after_return=1:strict_string_checks=1:log_path=$reports/report \
     UBSAN_OPTIONS=print_stacktrace=1:log_path=$reports/report \
     ctest --test-dir "build/$preset" --output-on-failure -j 2 -L 'e2e|fault' -E "$impossible" "$@" || failed=1
 
