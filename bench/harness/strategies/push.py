@@ -41,7 +41,8 @@ class Push(SentStrategy):
 
     def leech(self, testbed: Testbed, place: Place, plan: HostPlan) -> list[object]:
         """The clock of sshd itself is not slowed, so a login gets unlimited time."""
-        variables = {**testbed.environment, "HOME": place.target, "XDG_CACHE_HOME": place.folder / "cache"}
+        sanitizers = {name: os.environ[name] for name in ("ASAN_OPTIONS", "UBSAN_OPTIONS") if name in os.environ}
+        variables = {**testbed.environment, **sanitizers, "HOME": place.target, "XDG_CACHE_HOME": place.folder / "cache"}
         return [tool("env"), "--unset=LD_PRELOAD", *self._in_mounts, tool("sshd"), "-D", "-e", "-f", f"{sshd.HOME}/.ssh/sshd_config",
                 "-o", "LoginGraceTime 0", "-o", "SetEnv " + " ".join(f'"{name}={value}"' for name, value in variables.items())]
 
