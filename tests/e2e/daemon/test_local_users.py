@@ -100,7 +100,7 @@ class Torrents(UsersCase):
 
     def test_the_port_checks_the_user_without_netlink(self):
         self.daemon("ann")
-        no_netlink = (tool("strace"), "-f", "-o", "/dev/null", "-e", "inject=recvfrom:error=ENOSYS:when=1..2")
+        no_netlink = (tool("strace"), "-f", "-o", "/dev/null", "-e", "inject=recvfrom:error=ENOSYS:when=1..2", "-E", "LSAN_OPTIONS=detect_leaks=0")
         self.run_as("ann", *no_netlink, program("shoal"), "list", "--rpc", "127.0.0.1")
         self.assertIn("another user", self.run_as("bob", *no_netlink, program("shoal"), "list", "--rpc", "127.0.0.1", code=2))
 

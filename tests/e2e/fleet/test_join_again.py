@@ -4,6 +4,7 @@ import json
 import shutil
 
 import test_join
+from shoal_testing.clients import make_torrent
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.sshd import DISK, HOME, as_user
 from test_join import CONTENT, FLEET_FILE
@@ -91,9 +92,15 @@ class JoinAgain(test_join.JoinCase):
         self.assertIn(f"{host.address}: joined", self.shoal("fleet", "join").stdout)
         self.assertEqual((host.home / FLEET_FILE).read_text(), (self.origin.home / FLEET_FILE).read_text())
         self.assertIn("1 of 1 copies are intact", self.shoal("fleet", "verify", "all", "--wait").stdout)
-        with open(host.home / CONTENT / "current/weights", "r+b") as weights:
-            weights.write(b"damage")
-        self.assertIn("damaged", self.shoal("fleet", "verify", "all", "--wait", code=6).stdout)
+        # The daemon would repair a release by itself, perhaps before the check, but not a paused torrent.
+        run(as_user("sh", "-c", f"seq 10000 >{HOME}/notes"), host, check=True)
+        make_torrent(host.home / "notes", host.home / "notes.torrent")
+        self.shoal("add", f"{HOME}/notes.torrent", "--dir", HOME, on=host)
+        self.shoal("wait", "notes", on=host)
+        self.shoal("pause", "notes", on=host)
+        with open(host.home / "notes", "r+b") as notes:
+            notes.write(b"damage")
+        self.assertRegex(self.shoal("fleet", "verify", "all", "--wait", code=6).stdout, "damaged +notes")
 
     def test_leave_fails_for_a_host_that_another_user_has_joined(self):
         host, = self.start(1)
