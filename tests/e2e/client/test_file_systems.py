@@ -7,7 +7,7 @@ import unittest
 from client_support import MIB, ClientTest, Tracker, random_file, tree
 from shoal_testing.processes import Background, run, wait_until
 from shoal_testing.s3 import ObjectStore
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, strace, tool
 
 
 class FileSystemTest(ClientTest):
@@ -37,7 +37,7 @@ class WithoutLinks(FileSystemTest):
 
     def test_get_delivers_and_then_serves_the_delivered_files(self):
         content, torrent, peer = self.served("directory", ("a", "b/c"))
-        no_links = (tool("strace"), "-Df", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=symlink,symlinkat", "-e", "inject=all:error=EPERM")
+        no_links = strace("-Df", "--seccomp-bpf", "-o", "/dev/null", "-e", "trace=symlink,symlinkat", "-e", "inject=all:error=EPERM")
         get = (*no_links, program("shoal"), "get", torrent, "--peer", peer, "--no-dht", "--no-lsd")
         run([*get, "-o", self.folder / "part", "--files", "b/*", "--seed-for", "0"], check=True)
         self.assertEqual(tree(self.folder / "part/directory"), {name: data for name, data in tree(content).items() if name != "a"})
@@ -58,7 +58,7 @@ class ReplacedByAnotherHost(FileSystemTest):
         show = (program("torrentgen"), "show", torrent)
         for fault, message in (("openat:error=ENOENT", "No such file"), ("read:error=ESTALE", "Stale file handle")):
             with self.subTest(fault):
-                failing = (tool("strace"), "-o", "/dev/null", "-E", "LSAN_OPTIONS=detect_leaks=0", "-P", torrent, "-e")
+                failing = strace("-o", "/dev/null", "-P", torrent, "-e")
                 self.assertEqual(run([*failing, f"inject={fault}:when=1..2", *show], check=True).stdout, run(show).stdout)
                 self.assertIn(message, run([*failing, f"inject={fault}", *show]).stderr)
 

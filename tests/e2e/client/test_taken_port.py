@@ -1,10 +1,9 @@
 """Another process takes a seed's port between its bind(2) and its listen(2). strace delays or fails that call."""
 
-import os
 import socket
 
 from shoal_testing.processes import PATIENCE, Background, wait_until
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, strace
 from tree_support import TreeCase
 
 
@@ -12,9 +11,9 @@ class TakenPort(TreeCase):
     def seed(self, injection):
         self.torrentgen("create", self.content, "-a", self.announce, "-o", "today.torrent")
         # With -D, the seed itself is the child of this process.
-        command = [tool("strace"), "-Df", "-o", self.folder / "trace", "-e", "trace=listen", "-e", f"inject=listen:{injection}",
+        command = [*strace("-Df", "-o", self.folder / "trace", "-e", "trace=listen", "-e", f"inject=listen:{injection}"),
                    program("shoal"), "seed", self.folder / "today.torrent", self.content, "--no-dht", "--no-lsd", "--network-threads", "1"]
-        return self.enterContext(Background(command, self.folder / "seed.log", env={**os.environ, "ASAN_OPTIONS": "detect_leaks=0"}))
+        return self.enterContext(Background(command, self.folder / "seed.log"))
 
     def test_it_takes_the_next_port(self):
         seed = self.seed("delay_enter=3s:when=1")

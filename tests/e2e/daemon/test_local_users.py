@@ -15,7 +15,7 @@ from shoal_testing.clients import make_torrent
 from shoal_testing.hub import Hub
 from shoal_testing.processes import Background, run
 from shoal_testing.programs import NO_DISCOVERY, Daemon
-from shoal_testing.tools import program, tool
+from shoal_testing.tools import program, strace, tool
 
 MODULE = pathlib.Path(__file__).resolve().parents[3] / "packaging" / "python"
 # All have the primary group `users`, and only cat is in `staff`.
@@ -100,7 +100,7 @@ class Torrents(UsersCase):
 
     def test_the_port_checks_the_user_without_netlink(self):
         self.daemon("ann")
-        no_netlink = (tool("strace"), "-f", "-o", "/dev/null", "-e", "inject=recvfrom:error=ENOSYS:when=1..2", "-E", "LSAN_OPTIONS=detect_leaks=0")
+        no_netlink = strace("-f", "-o", "/dev/null", "-e", "inject=recvfrom:error=ENOSYS:when=1..2")
         self.run_as("ann", *no_netlink, program("shoal"), "list", "--rpc", "127.0.0.1")
         self.assertIn("another user", self.run_as("bob", *no_netlink, program("shoal"), "list", "--rpc", "127.0.0.1", code=2))
 

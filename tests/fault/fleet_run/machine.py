@@ -78,7 +78,9 @@ class Machine:
     def environment(self):
         """The start of a command. See crash_point.cpp and shifted_clock.cpp for the libraries."""
         programs = self.testbed.programs
-        return [tool("env"), f"SHOAL_FLEET={self.fleet_file}", f"LD_PRELOAD={programs}/libcrash_point.so:{programs}/libshifted_clock.so",
+        # The address sanitizer keeps 256 MB of freed memory by default, which would count as growth.
+        return [tool("env"), f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:quarantine_size_mb=16",
+                f"SHOAL_FLEET={self.fleet_file}", f"LD_PRELOAD={programs}/libcrash_point.so:{programs}/libshifted_clock.so",
                 f"CLOCK_SHIFT={CONTROLS}/clock", f"CRASH_UNDER={DISK}", f"CRASH_FAIL={CONTROLS}/write", f"CRASH_FAIL_READS={CONTROLS}/read"]
 
     def network_options(self):

@@ -70,9 +70,14 @@ def tool(name):
     return path
 
 
+def strace(*options):
+    """The prefix of a command that runs under strace, where LeakSanitizer does not work."""
+    return [tool("strace"), *options, "-E", "LSAN_OPTIONS=detect_leaks=0"]
+
+
 def traced(log, calls):
-    """The prefix of a command that logs these system calls with the paths of their files. LeakSanitizer cannot run under a tracer."""
-    return [tool("strace"), "-fyo", log, "-e", f"trace={calls}", "-E", "LSAN_OPTIONS=detect_leaks=0"]
+    """The prefix of a command that logs these system calls with the paths of their files."""
+    return strace("-fyo", log, "-e", f"trace={calls}")
 
 
 @contextlib.contextmanager
