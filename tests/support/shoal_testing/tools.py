@@ -72,7 +72,7 @@ def tool(name):
 
 def strace(*options):
     """The prefix of a command that runs under strace, where LeakSanitizer does not work."""
-    return [tool("strace"), *options, "-E", "LSAN_OPTIONS=detect_leaks=0"]
+    return [tool("strace"), "-E", "LSAN_OPTIONS=detect_leaks=0", *options]
 
 
 def traced(log, calls):
