@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "client/content/file_selection.hpp"
 #include "common/base/digest.hpp"

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>  // Debian 12's SQLiteCpp needs this first.
+
 #include <SQLiteCpp/Database.h>
 
 #include <filesystem>

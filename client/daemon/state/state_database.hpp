@@ -1,9 +1,10 @@
 #pragma once
 
+#include <cstdint>  // Debian 12's SQLiteCpp needs this first.
+
 #include <SQLiteCpp/Database.h>
 #include <SQLiteCpp/Statement.h>
 
-#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <optional>
