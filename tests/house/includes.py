@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that every C++ source compiles on its own, with the flags of the `dev` preset.
 
-A unity build hides a missing include or declaration. The check generates no code, which saves about half of the time of a build.
+A unity build hides a missing include or declaration. The check generates no code, so it is quicker than a build, but finds no link errors.
 """
 
 import argparse
