@@ -41,10 +41,14 @@ void ServedReleases::publish(const Seed& seed, bool by_daemon) {
     const std::string& hash = seed.facts.info_hash;
     places_.clear();  // the daemon may now serve the same torrent from the new snapshot
     drop_if([&](const Release& release) { return release.hash == hash; });
-    for (Release& release : releases_)
-        if (release.number == published_) release.superseded_at = release.wanted_at = Clock::now();
-    ++published_;
+    // A retry or a touched file gives the newest release a new snapshot, and supersedes nothing.
+    if (std::exchange(newest_hash_, hash) != hash) {
+        for (Release& release : releases_)
+            if (release.number == published_) release.superseded_at = release.wanted_at = Clock::now();
+        ++published_;
+    }
     releases_.back().hash = hash;
+    releases_.back().number = published_;
     adopt_ = true;
     with_daemon_.reset();
     if (by_daemon)

@@ -75,6 +75,7 @@ class ServedReleases {
     Warn warn_;
     std::list<Release> releases_;  ///< oldest first
     std::size_t published_ = 0;
+    std::string newest_hash_;
     std::optional<Seed> with_daemon_;  ///< the newest release, while the daemon serves it
     std::optional<LocalDaemon> daemon_;
     std::vector<LocalDaemon::Place> places_;

@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import subprocess
+import time
 import unittest
 import unittest.mock
 
@@ -289,6 +290,21 @@ class WithADaemon(WatchCase):
         wait_until(lambda: len(self.snapshots()) == len(self.torrents()) == 1, "none has the deleted clip")
         self.assertNotIn("content changed", self.publisher.output() + host.daemon.output())
         self.assertEqual(self.events("listening"), [])
+
+    def test_the_same_content_again_does_not_count_as_a_kept_release(self):
+        self.start_publisher()
+        self.record("a", size=SMALL)
+        self.watch()
+        self.watcher.wait_for('"release":1')
+        self.record("b", size=SMALL)
+        self.watcher.wait_for('"release":2')
+        os.utime(self.clips / "b")
+        self.watcher.wait_for('"published_already"')
+        self.record("c", size=SMALL)
+        self.watcher.wait_for('"release":3')
+        time.sleep(3)  # A release that is no longer kept stays for two seconds.
+        self.assertCountEqual([torrent["info_hash"] for torrent in self.torrents()], [event["info_hash"] for event in self.events("published")])
+        self.assertEqual(len(self.snapshots()), 3)
 
     def test_a_full_disk_gets_its_space_back_even_if_nothing_can_be_published(self):
         self.start_publisher()
