@@ -227,9 +227,13 @@ bool KeptReleases::select(std::vector<std::string> files) {
 
 LocalRelease& KeptReleases::enter(const channel::SignedRelease& release) {
     const channel::ReleaseName name = release.name();
+    const auto is_recorded = [this](const std::string& folder) {
+        return std::ranges::contains(record_.releases.all(), folder, &LocalRelease::folder);
+    };
     LocalRelease& entry = record_.releases.enter(
         name, hash_of(release.release),
-        [&] { return folders_.free_name(name.number, hex(channel::view(name.digest))); }, files_);
+        [&] { return folders_.free_name(name.number, hex(channel::view(name.digest)), is_recorded); },
+        files_);
     entry.publisher = channel::key_name(release.signature.id);
     entry.previous = release.release.previous;
     entry.signed_bytes = release.bytes;

@@ -235,12 +235,15 @@ void ReleaseFolders::remove_stale_markers() const {
         if (!used.contains(marker)) ::unlink(marker.c_str());
 }
 
-std::string ReleaseFolders::free_name(std::int64_t number, std::string_view digest) const {
+std::string ReleaseFolders::free_name(std::int64_t number, std::string_view digest,
+                                      const std::function<bool(const std::string&)>& is_taken) const {
+    constexpr std::size_t kDigits = 8;
+    const std::string suffixed = fmt::format("{}-{}", number, digest.substr(0, kDigits));
     std::string name = std::to_string(number);
     std::error_code error;
-    if (!fs::exists(fs::symlink_status(folder_ / name, error))) return name;
-    constexpr std::size_t kDigits = 8;
-    return fmt::format("{}-{}", number, digest.substr(0, kDigits));
+    for (int count = 1; is_taken(name) || fs::exists(fs::symlink_status(folder_ / name, error)); ++count)
+        name = count == 1 ? suffixed : fmt::format("{}-{}", suffixed, count);
+    return name;
 }
 
 void ReleaseFolders::make(std::string_view release) const {

@@ -49,8 +49,10 @@ class ReleaseFolders {
     /// In one step: who opens `current` finds the old release or the new one. On the disk when it returns.
     void point_to(std::string_view content) const;
 
-    /// "43", or with some digits of `digest` behind it where something has that name already.
-    [[nodiscard]] std::string free_name(std::int64_t number, std::string_view digest) const;
+    /// Returns the first of "43", "43-750a08fd", "43-750a08fd-2" and so on that is neither on the disk nor
+    /// taken.
+    [[nodiscard]] std::string free_name(std::int64_t number, std::string_view digest,
+                                        const std::function<bool(const std::string&)>& is_taken) const;
     void make(std::string_view release) const;
     /// Nobody may write to it any more, but for root.
     void make_read_only(std::string_view release) const;

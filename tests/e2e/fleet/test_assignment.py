@@ -154,6 +154,16 @@ class Parts(AssignmentCase):
         self.shoal("follow", "llm/prod", "--files", "*", on=one)
         self.await_content(one, files)
 
+    def test_a_part_can_change_while_the_earlier_parts_are_still_there(self):
+        (host,) = self.fleet("one")
+        files = self.shards(3, 100_000)
+        self.shoal("publish", "llm/prod", self.model("v1", files), *self.STAGES)
+        for name in ("shard-2", "shard-3", "config.json", "shard-2"):
+            self.shoal("follow", "llm/prod", "--files", name, on=host)
+            self.await_content(host, files, name)
+        self.shoal("follow", "llm/prod", "--files", "*", on=host)
+        self.await_content(host, files)
+
     def test_a_pattern_that_matches_nothing_is_an_error(self):
         (host,) = self.fleet("one")
         files = self.shards()

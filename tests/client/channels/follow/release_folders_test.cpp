@@ -139,9 +139,17 @@ TEST_F(ReleaseFoldersTest, IsReadOnlyUntilItIsDeleted) {
 
 TEST_F(ReleaseFoldersTest, TakesNoNameTwice) {
     folders.open();
-    EXPECT_EQ(folders.free_name(1, "0123456789"), "1");
+    std::string recorded;
+    const auto free_name = [&] {
+        return folders.free_name(1, "0123456789", [&](const std::string& name) { return name == recorded; });
+    };
+    EXPECT_EQ(free_name(), "1");
     fill("1");
-    EXPECT_EQ(folders.free_name(1, "0123456789"), "1-01234567");
+    EXPECT_EQ(free_name(), "1-01234567");
+    fill("1-01234567");
+    EXPECT_EQ(free_name(), "1-01234567-2");
+    recorded = "1-01234567-2";
+    EXPECT_EQ(free_name(), "1-01234567-3");
 }
 
 TEST_F(ReleaseFoldersTest, RefusesAPlaceWhereSomethingElseIsCurrent) {
