@@ -135,11 +135,8 @@ fs::path records_directory() {
 }
 
 std::string mount_point_of(const fs::path& path) {
-    const std::string real = fs::canonical(path).string() + "/";
-    std::string longest;
-    for (const Mount& mount : mount_table())
-        if (mount.point.size() > longest.size() && real.starts_with(mount.point + "/")) longest = mount.point;
-    return longest;
+    const std::string point = mount_of(fs::canonical(path)).point;
+    return point == "/" ? "" : point;
 }
 
 std::string text_or_nothing(const fs::path& path) try {

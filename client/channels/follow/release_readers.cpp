@@ -24,11 +24,8 @@ std::string first_component(const std::string& path) {
 
 /// Returns the directory as a bind mount of it would be listed, with a slash after its root.
 Mount as_mount(const std::string& directory) {
-    Mount found;
-    for (Mount& mount : mount_table()) {
-        mount.point = fs::path(mount.point) / "";
-        if (directory.starts_with(mount.point) && mount.point.size() >= found.point.size()) found = mount;
-    }
+    Mount found = mount_of(directory);
+    found.point = fs::path(found.point) / "";
     found.root = (fs::path(found.root) / "").string() + directory.substr(found.point.size());
     return found;
 }

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string_view>
+#include <utility>
 
 #include "common/posix/list_directory.hpp"
 #include "common/text/text.hpp"
@@ -42,9 +43,25 @@ std::vector<Mount> mount_table(const std::string& process) {
         const auto separator = std::ranges::find(fields, "-");
         if (separator - fields.begin() < 6 || fields.end() - separator < 2) continue;
         mounts.push_back({without_octal_escapes(fields[4]), without_octal_escapes(separator[1]),
-                          std::string(fields[2]), without_octal_escapes(fields[3])});
+                          std::string(fields[2]), without_octal_escapes(fields[3]), std::string(fields[0]),
+                          std::string(fields[1])});
     }
     return mounts;
+}
+
+Mount mount_of(const std::string& path, std::vector<Mount> table) {
+    std::erase_if(table, [&](const Mount& one) {
+        return one.point != "/" && !(path + "/").starts_with(one.point + "/");
+    });
+    std::ranges::stable_sort(table, {}, [](const Mount& one) { return one.point.size(); });
+    // A lookup enters the first mount that it meets on the one that it is in.
+    Mount found;
+    for (auto next = table.begin(); next != table.end();
+         next = std::ranges::find(table, found.id, &Mount::parent_id)) {
+        found = std::move(*next);
+        table.erase(next);
+    }
+    return found;
 }
 
 std::vector<Mount> mounts_around(const std::string& directory) {

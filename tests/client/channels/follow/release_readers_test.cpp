@@ -26,5 +26,22 @@ TEST(ReleaseReaders, AVolumeKeepsTheTreeThatWasCurrent) {
     EXPECT_FALSE(readers.is_in_use(".tree-1", 2));
 }
 
+TEST(ReleaseReaders, AHiddenMountIsNotTakenForTheChannelsDisk) {
+    const test::TemporaryFolder folder;
+    const std::filesystem::path channel = folder / "disk/channel";
+    const auto mount = [](const std::filesystem::path& from, const std::filesystem::path& to,
+                          unsigned long flags) {
+        std::filesystem::create_directories(to);
+        return ::mount(from.c_str(), to.c_str(), "tmpfs", flags, nullptr);
+    };
+    ASSERT_EQ(mount("hidden", channel, 0), 0) << "it needs root";
+    EXPECT_EQ(mount("visible", folder / "disk", 0), 0);
+    std::filesystem::create_directories(channel / "1");
+    EXPECT_EQ(mount(channel / "1", folder / "volume", MS_BIND), 0);
+    EXPECT_TRUE(ReleaseReaders(channel).is_in_use("1", 1));
+    for (const std::filesystem::path& point : {folder / "volume", folder / "disk", channel})
+        EXPECT_EQ(::umount2(point.c_str(), MNT_DETACH), 0);
+}
+
 }  // namespace
 }  // namespace shoal::daemon
