@@ -1,6 +1,7 @@
 """A channel that the first hosts follow because of their labels, wholly or in part. Its releases are promoted from the staging channel."""
 
 import fnmatch
+import json
 
 from shoal_testing.processes import run
 
@@ -20,6 +21,7 @@ class AssignedChannel:
         self._labels = {machine: set() for machine in self._hosts}
         self._assigned = set()
         self._pins = {}  # the content of each pinned host
+        self._pinned_numbers = {}
         self._newest = None
 
     def create(self):
@@ -36,22 +38,29 @@ class AssignedChannel:
         done = run([*machine.environment(), self._testbed.programs / "shoal", "follow", *words], machine.host)
         require(done.returncode == 0, RECOVERY, f"follow {' '.join(words)} has failed on {machine.name}: {done.stderr}")
 
-    def _end_pins(self, remains):
-        """A withdrawal ends a pin, but only if the host sees it."""
-        for machine in [one for one in self._pins if not remains(one)]:
-            self.unpin(machine.name)
+    def _is_kept(self, number):
+        self._require_operator()
+        status = json.loads(self._channel.administer("channel", "status", NAME, "--json", "--token-file", self._testbed.token_file, check=False).stdout)
+        return any(release["number"] == number for release in status["releases"])
+
+    def _end_pins(self, remaining):
+        """Gets the labels that will assign the channel to each host. A withdrawal ends a pin, but only if the host sees it.
+        Only a release that the channel keeps is available in another part."""
+        for machine, labels in remaining.items():
+            if machine in self._pins and not (labels and self._is_kept(self._pinned_numbers[machine])):
+                self.unpin(machine.name)
 
     @action
     def label(self, name, *labels):
         machine = self._testbed.responding(name)
-        self._end_pins(lambda one: one is not machine or self._assigned.intersection(labels))
+        self._end_pins({machine: self._assigned.intersection(labels)})
         self._follow(machine, *(word for label in labels or [""] for word in ("--label", label)))
         self._labels[machine] = set(labels)
 
     @action
     def assign(self, *labels):
         self._require_operator()
-        self._end_pins(lambda one: self._labels[one].intersection(labels))
+        self._end_pins({machine: own.intersection(labels) for machine, own in self._labels.items()})
         rules = [label if label == "whole" else f"{label}={','.join(PARTS[label])}" for label in labels] or [""]
         self._channel.administer("channel", "assign", NAME, *(word for rule in rules for word in ("--label", rule)), "--root", "root.key",
                                  "--token-file", self._testbed.token_file)
@@ -73,6 +82,7 @@ class AssignedChannel:
         release = (machine.path(FOLDER) / "current").readlink().parts[0].partition("-")[0]  # another part of a release has a suffix
         self._follow(machine, f"{NAME}@{release}")
         self._pins.setdefault(machine, self._newest)
+        self._pinned_numbers[machine] = int(release)
 
     @action
     def unpin(self, name):
