@@ -123,6 +123,10 @@ class Mirrors(FleetCase):
         self.play(Script.parse("fleet hosts=3 kib=4096 mbit=12\nread-object node1,node2 c1\npause 1\noverwrite-object c1\nread-object node2,node3 c1\n"
                                "pause 1\ndelete-object c1\nread-object node1 c1\nsettle"))
 
+    def test_a_failed_write_to_the_cache_does_not_change_an_object(self):
+        self.play_in_turn(*(f"read-object node1 c{number}; pause {number * 0.3:.1f}; fail-disk node1 write; wait 8" for number in (1, 2, 3)),
+                          fleet="hosts=3 kib=2048 mbit=12")
+
 
 class Hosts(FleetCase):
     def test_a_read_only_disk_fails_its_host_and_holds_up_no_other(self):

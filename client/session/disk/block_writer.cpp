@@ -145,6 +145,8 @@ void BlockWriter::finish(std::vector<Write>& writes) {
         waiting_bytes_ -= write.bytes;
         // A hash must not succeed from memory with bytes that the file lacks.
         if (write.error) cache_.drop(&slot, write.segment->offset(), write.segment->offset() + 1);
+        if (write.error && write.error.ec != boost::asio::error::operation_aborted)
+            slot.failed_write = write.error;
         if (const auto count = slot.writing.find(write.piece); --count->second == 0) {
             slot.writing.erase(count);
             written_(slot, write.piece);

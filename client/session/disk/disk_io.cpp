@@ -429,9 +429,15 @@ void DiskIo::start_waiting_hashes(Slot& slot, piece_index_t piece) {
 }
 
 void DiskIo::queue_hash(Slot& slot, HashJob job) {
+    const auto finish = [&] { boost::asio::post(network_, [job = std::move(job)] { job.done(job); }); };
     if (slot.shared && slot.shared->verified(job.piece)) {
         job.digest = slot.shared->info().hash_for_piece(job.piece);
-        return boost::asio::post(network_, [job = std::move(job)] { job.done(job); });
+        return finish();
+    }
+    // A piece without a known checksum would be accepted with the hole that a failed write has left.
+    if (slot.failed_write && slot.storage->draft().checksums) {
+        job.error = slot.failed_write;
+        return finish();
     }
     if (slot.shared)
         job.conclude = [&shared = *slot.shared, writer = slot.writer()](HashJob& done) {

@@ -47,7 +47,8 @@ struct Slot {
     JobGate gate;
     std::map<lt::piece_index_t, int> writing;  ///< for each piece, the writes that have not ended
     std::multimap<lt::piece_index_t, HashJob> hashes_waiting;
-    bool deleted = false;  ///< or about to be: there is nothing left to hash
+    lt::storage_error failed_write;  ///< the last one
+    bool deleted = false;            ///< or about to be: there is nothing left to hash
 
     [[nodiscard]] bool is_stripe() const { return stripe.count > 1; }
     [[nodiscard]] SharedContent::Writer writer() const {

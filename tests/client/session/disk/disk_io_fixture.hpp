@@ -15,6 +15,7 @@
 #include <memory>
 #include <random>
 #include <string>
+#include <utility>
 
 #include "client/session/disk/disk_io.hpp"
 #include "client/session/disk/storage.hpp"
@@ -64,8 +65,10 @@ class DiskIoTest : public ::testing::Test {
         for (char& byte : content_) byte = static_cast<char>(random());
     }
 
-    void open(FileChoices choices = {}) {
-        disk_ = make_disk_io(network_, settings_, counters_, times_);
+    void open(FileChoices choices = {}, DraftHooks draft = {}) {
+        auto disk = make_disk_io(network_, settings_, counters_, times_);
+        disk->expect_draft(std::move(draft));
+        disk_ = std::move(disk);
         const std::string folder = folder_.path().string();
         const lt::storage_params params = storage_params_of(files_, folder, choices);
         torrent_ = disk_->new_torrent(params, owner_);

@@ -5,6 +5,7 @@
 #include <libtorrent/session_handle.hpp>
 
 #include "client/session/disk/libtorrent_versions.hpp"
+#include "client/swarm/piece_checksums.hpp"
 #include "tests/client/session/disk/disk_io_fixture.hpp"
 
 namespace shoal::client::disk {
@@ -169,6 +170,22 @@ TEST_F(DiskIoTest, AFailedWriteSaysWhichFileAndWhy) {
     EXPECT_EQ(written_, 1);
     EXPECT_EQ(write_error_.ec, boost::system::errc::not_a_directory);
     EXPECT_EQ(write_error_.file(), lt::file_index_t(0));
+}
+
+TEST_F(DiskIoTest, TheHoleOfAFailedWriteGetsNoChecksum) {
+    DraftHooks draft;
+    draft.checksums = std::make_shared<PieceChecksums>(files_.num_pieces());
+    bool accepted = false;
+    draft.on_hashed = [&](std::uint32_t, bool is_accepted) { accepted = is_accepted; };
+    open({}, draft);
+    std::ofstream(folder_ / "t") << "a file where the folder should be";
+    write(0, 0);
+    run();
+    fs::remove(folder_ / "t");
+    for (int start = kBlockBytes; start < kPieceBytes; start += kBlockBytes) write(0, start);
+    EXPECT_EQ(hash_error(0).ec, boost::system::errc::not_a_directory);
+    EXPECT_FALSE(accepted);
+    EXPECT_EQ(draft.checksums->of(0), "");
 }
 
 TEST_F(DiskIoTest, WhoWritesFasterThanTheDiskIsHeldBackAndToldWhenToGoOn) {
