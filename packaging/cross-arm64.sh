@@ -11,6 +11,7 @@ set -euo pipefail
 excluded=(
     # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
     ChildProcessTest.ThrowsForAMissingProgram
+    HookRunnerTest.NoTimeIsLeftToWaitAfterAProgramDidNotStart
     HookRunnerTest.SaysWhyAProgramDidNotStart
     # qemu does not implement process_vm_readv.
     WritableMapping.WritesAndSurvivesATruncatedFile
