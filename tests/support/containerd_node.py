@@ -17,6 +17,7 @@ import re
 import tomllib
 from typing import Any
 
+from fleet_support import with_etc
 from mirror_fleet import MirrorFleet
 from shoal_testing.certificates import make_certificate
 from shoal_testing.mock_http import KeepAliveHandler, MockServer
@@ -77,6 +78,7 @@ class ContainerdNode(MirrorFleet):
     def setUp(self) -> None:
         super().setUp()
         self.root = self.small_disk("node", "64m")
+        self.with_node_etc = with_etc(self.root / "etc")
         self.socket = self.folder / "containerd.sock"
         self.images: dict[str, Image] = {}
         self.receivers: dict[str, set[str]] = {}
@@ -102,8 +104,8 @@ class ContainerdNode(MirrorFleet):
         # containerd writes to /opt, which may also hold the programs under test.
         script = ('for d in /run /dev/shm; do mount -t tmpfs tmpfs $d || exit; done; mkdir /run/opt /run/work && '
                   'mount -t overlay none -o lowerdir=/opt,upperdir=/run/opt,workdir=/run/work /opt && '
-                  'mount --bind "$0/var/lib" /var/lib && mount --bind "$0/etc" /etc && exec "$@"')
-        command = [tool("unshare"), "--mount", "sh", "-c", script, self.root, *words]
+                  'mount --bind "$0/var/lib" /var/lib && exec "$@"')
+        command = [tool("unshare"), "--mount", "sh", "-c", script, self.root, *self.with_node_etc, *words]
         started: Background = self.keep(Background(command, host=self.member, **self.next_options(self.fleet)))
         return started
 

@@ -54,12 +54,12 @@ class Tls(LauncherCase):
     def test_a_rebuilt_libtorrent_works_without_the_tuning(self) -> None:
         library = pathlib.Path(re.findall(r"=> (\S*libtorrent\S*)", run([tool("ldd"), program("shoal")]).stdout)[0])
         build_id = bytes.fromhex(re.findall(r"Build ID: (\w+)", run([tool("readelf"), "--notes", library]).stdout)[0])
-        (self.folder / library.name).write_bytes(library.read_bytes().replace(build_id, bytes(len(build_id))))
         log = self.folder / "far.log"
-        for host, directory in (("far", self.folder), ("near", library.parent)):
-            self.launcher(**{host: f"export LD_LIBRARY_PATH={directory}; {self.far} 2>{log}"})
+        for host, new_id in (("far", bytes(len(build_id))), ("near", build_id)):
+            (self.folder / library.name).write_bytes(library.read_bytes().replace(build_id, new_id))
+            self.launcher(**{host: f"export LD_LIBRARY_PATH={self.folder}; {self.far} 2>{log}"})
             self.captured_push(host, "--tls")
-            self.assertEqual("another build of libtorrent" in log.read_text(), directory == self.folder)
+            self.assertEqual("another build of libtorrent" in log.read_text(), new_id != build_id)
 
     def test_no_tls_turns_it_off(self) -> None:
         self.captured_push("far", "--no-tls", encrypted=False)
