@@ -138,13 +138,18 @@ class Channels(ChannelCase):
                 self.assertEqual(answers, [200, 400])
 
     def test_a_stranger_adds_nothing_to_the_log(self):
+        def read_log():
+            status, body = self.call("GET", "?log")
+            self.assertEqual(status, 200)
+            return json.loads(body) | {"now": None}
+
         self.publish()
-        log = self.call("GET", "?log")
+        log = read_log()
         self.assertEqual(self.call("PUT", "", self.call("GET")[1])[0], 200, "what was published, once more")
         self.assertEqual(self.call("PUT", "?head", self.call("GET", "?part=head")[1])[0], 200)
         for query in ("", "?head", "?release", "?host"):
             self.assertIn(self.call("PUT", query, b"de")[0], (400, 403))
-        self.assertEqual(self.call("GET", "?log"), log)
+        self.assertEqual(read_log(), log)
 
     def dumpable(self, *words, wait_for):
         """Whether the kernel would write a core of this command, wherever the machine puts them. It gives the files in /proc/PID of a process
