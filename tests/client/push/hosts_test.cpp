@@ -16,7 +16,9 @@ using testing::HasSubstr;
 /// The warnings, and then each host as "USER|ADDRESS|PORT".
 std::vector<std::string> logins(const std::string& list) {
     std::vector<std::string> lines;
-    for (const Host& host : expand_hosts({list}, [&](const std::string& text) { lines.push_back(text); }))
+    // In the head of the loop, GCC 16 would not destroy the list's copy after an exception.
+    const auto hosts = expand_hosts({list}, [&](const std::string& text) { lines.push_back(text); });
+    for (const Host& host : hosts)
         lines.push_back(host.user + "|" + host.address + "|" + host.port +
                         (host.port_may_be_count ? "?" : ""));
     return lines;
